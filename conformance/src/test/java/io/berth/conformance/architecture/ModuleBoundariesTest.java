@@ -62,7 +62,7 @@ final class ModuleBoundariesTest {
       entry("io.berth.objects.internal.gpus", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
       entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "scheduler-services", "whatif")),
-      entry("io.berth.objects.internal.state", Set.of("plugin-queues", "resize-accounting", "scheduler", "scheduler-services")),
+      entry("io.berth.objects.internal.state", Set.of("resize-accounting", "scheduler", "scheduler-services")),
       entry("io.berth.objects.internal.volumes", Set.of(
           "fit-check", "plugin-opsche", "plugins-default", "scheduler-services", "simulator", "whatif")),
       entry("io.berth.objects.internal.watches", Set.of(
@@ -70,6 +70,9 @@ final class ModuleBoundariesTest {
       entry("io.berth.objects.internal.workloads", Set.of(
           "conformance", "fit-check", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default",
           "resize-accounting", "scheduler", "scheduler-services", "simulator", "whatif")),
+      entry("io.berth.services.internal", Set.of(
+          "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default",
+          "scenario-runner", "scheduler", "testkit", "whatif")),
       entry("io.berth.services.internal.base", Set.of(
           "app", "conformance", "fit-check", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "plugins-default", "scheduler", "testkit", "whatif")),
@@ -80,7 +83,7 @@ final class ModuleBoundariesTest {
           "scenario-runner", "scheduler", "testkit", "whatif")),
       entry("io.berth.services.internal.room", Set.of(
           "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
-          "scheduler", "testkit", "whatif")),
+          "scheduler", "testkit")),
       entry("io.berth.services.internal.state", Set.of("conformance", "plugin-opsche", "plugin-queues", "scheduler", "whatif")),
       entry("io.berth.services.internal.victims", Set.of("plugin-defaultpreemption", "plugin-queues", "whatif")),
       entry("io.berth.services.internal.volumes", Set.of("plugin-opsche", "plugins-default")),

@@ -60,6 +60,7 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.room.MinRuntimeRule;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.waiting.Refusal;
@@ -115,21 +116,24 @@ public final class FairShare
           ShareAmounts.ZERO, ShareAmounts.of(QueueAmounts.ZERO.plusGpus(BigDecimal.ONE)), ShareAmounts.ZERO);
 
   private final Handle handle;
+  private final ProtectionEnds protectionEnds;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final QueueAccounting accounting;
 
   private FairShare(Handle handle, FairShareArgs args) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.protectionEnds = services.protectionEnds;
     queues = SchedulerQueues.requiredBy(NAME, handle);
     accounting = queues.accounting();
-    shared = handle.shared(SharedFairShare.class, () -> new SharedFairShare(handle, queues, args, Reclaim::new));
+    shared = handle.shared(SharedFairShare.class, () -> new SharedFairShare(handle, services, queues, args, Reclaim::new));
     if (!shared.args.equals(args)) {
       throw new IllegalArgumentException("all profiles share the queues, so give " + NAME + " the same arguments in each");
     }
     BackfillQueueView.of(handle).use(shared);
     shared.profiles.put(handle.profileName(), handle);
-    queues.lendTo(handle.profileName());
+    queues.withoutQueue().lendTo(handle.profileName());
   }
 
   /** Returns the plugin's factory with default arguments. */
@@ -191,7 +195,7 @@ public final class FairShare
   /** Pods without a queue go first unless they borrow GPUs, and so do pods whose queue is charged for them already. */
   @Override
   public List<String> groupPath(PodInfo pod) {
-    if (pod.nodeName().isEmpty() && queues.borrowsWithoutQueue(pod)) {
+    if (pod.nodeName().isEmpty() && queues.withoutQueue().borrows(pod)) {
       return List.of(QuotaStanding.UNLABELLED);
     }
     QueuePod counted = pending(pod);
@@ -352,7 +356,7 @@ public final class FairShare
       return PreemptionEligibility.ELIGIBLE;
     }
     shared.ticker.requestAt(end);
-    SchedulerServices.of(handle).protectionEnds.reportProtection(end);
+    protectionEnds.reportProtection(end);
     return new PreemptionEligibility.NotEligible("queues were deleted or lost their parent less than ten minutes ago", NAME);
   }
 
@@ -365,7 +369,7 @@ public final class FairShare
     QueuePod counted = queues.counted(pod);
     Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod, Instant.MIN,
         queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));
-    Optional.ofNullable(end).ifPresent(SchedulerServices.of(handle).protectionEnds::reportProtection);
+    Optional.ofNullable(end).ifPresent(protectionEnds::reportProtection);
     return end == null ? List.of() : List.of(new PreemptionEligibility.NotEligible("jobs have not reached their minimum run time", NAME));
   }
 

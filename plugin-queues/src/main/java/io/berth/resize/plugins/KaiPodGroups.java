@@ -90,16 +90,17 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
 
   private KaiPodGroups(Handle handle, String gracePeriod, boolean waitForPodGrouper) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
     this.gracePeriod = gracePeriod;
     this.waitForPodGrouper = waitForPodGrouper;
     jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
     warnings = new GroupWarnings(handle);
-    grouperWaits = new GrouperWaits(handle, link -> handle.podGroups().changed(NAME, link));
+    grouperWaits = new GrouperWaits(handle, services.pendingTimers, link -> handle.podGroups().changed(NAME, link));
     queues = SchedulerQueues.requiredBy(NAME, handle);
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
-    ClusterLabels clusterLabels = SchedulerServices.of(handle).clusterLabels;
+    ClusterLabels clusterLabels = services.clusterLabels;
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
       clusterLabels.setTopologyLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
           .map(KaiPodGroups::labelsOf).orElse(List.of()));

@@ -170,11 +170,12 @@ public final class QueueCapacity
   }
 
   private QueueCapacity(Handle handle, Factory args) {
+    SchedulerServices services = SchedulerServices.of(handle);
     queues = SchedulerQueues.of(handle);
     limits = Limits.of(handle);
     BackfillQueueView.of(handle).use(queues, limits);
     EmptyCluster.of(handle).use(queues);
-    SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
+    services.rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     PlacementSurvey.enableFor(handle).use(queues, limits.blocked()::blockOf, limits.gangs()::blockForEver,
         limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);
@@ -190,7 +191,7 @@ public final class QueueCapacity
       queues.publisher().writeStatus(args.queueStatusInterval);
     }
     if (args.foldReports) {
-      SchedulerServices.of(handle).refusals.foldReportsOf(handle.profileName());
+      services.refusals.foldReportsOf(handle.profileName());
     }
     this.handle = handle;
     this.accounting = queues.accounting();
@@ -199,7 +200,7 @@ public final class QueueCapacity
     this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
-    this.deviceRules = SchedulerServices.of(handle).deviceRules;
+    this.deviceRules = services.deviceRules;
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */

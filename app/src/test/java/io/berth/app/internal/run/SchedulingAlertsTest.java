@@ -13,7 +13,7 @@ import io.berth.manifests.Problems;
 import io.berth.queues.internal.accounting.Ticker;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.services.internal.room.RoomEvents;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
@@ -93,7 +93,8 @@ final class SchedulingAlertsTest {
   @Test
   void aLoopKeepsFailingUntilItsCauseIsGone() throws IOException {
     var isBroken = new AtomicBoolean(true);
-    var loop = new Ticker(((RoomEvents) metered.scheduler.room()).handle(), "example", () -> {
+    SchedulerServices services = SchedulerServices.of(metered.scheduler.room());
+    var loop = new Ticker(services.roomEvents.handle(), services.loopFailures, "example", () -> {
       if (isBroken.get()) {
         throw new IllegalStateException("broken");
       }

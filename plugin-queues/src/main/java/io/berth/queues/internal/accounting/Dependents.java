@@ -9,7 +9,6 @@ import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.HashMap;
@@ -30,6 +29,7 @@ public final class Dependents {
   private static final Set<String> WITH_SEVERAL_CONTROLLERS = Set.of("MPIJob", "JobSet", "TrainJob");
 
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
   private final SchedulerQueues queues;
   private final Map<Parent, Set<String>> keysByParent = new HashMap<>();
   private final Map<String, Set<Parent>> parentsByKey = new HashMap<>();
@@ -38,8 +38,9 @@ public final class Dependents {
   /** An owning pod or a workload, within one queue. */
   private record Parent(String queue, List<String> name) {}
 
-  Dependents(Handle handle, SchedulerQueues queues) {
+  Dependents(Handle handle, ShortcutCheck shortcutCheck, SchedulerQueues queues) {
     this.handle = handle;
+    this.shortcutCheck = shortcutCheck;
     this.queues = queues;
   }
 
@@ -87,10 +88,9 @@ public final class Dependents {
       }
     }
     changed = later;
-    ShortcutCheck check = SchedulerServices.of(handle).shortcutCheck;
-    if (check.isOn()) {
+    if (shortcutCheck.isOn()) {
       parentsByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
-          .forEach(key -> check.expectSame("the parents of " + key, parentsByKey.get(key), () -> parentsOf(key)));
+          .forEach(key -> shortcutCheck.expectSame("the parents of " + key, parentsByKey.get(key), () -> parentsOf(key)));
     }
   }
 

@@ -13,10 +13,11 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.HoldSamples;
 import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.util.Collection;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +43,8 @@ import java.util.stream.Stream;
  */
 public final class JobRoomInQueues {
   private final Handle handle;
+  private final RoomPrecedence precedence;
+  private final Supplier<QueueRules> queueRules;
   private final QueueAccounting accounting;
   private final Vacancies vacancies;
   private final ShortcutCheck check;
@@ -63,11 +67,14 @@ public final class JobRoomInQueues {
   /** The amounts of one hold by queue, with the keys of the pods that are gone at its start. */
   private record Sums(Map<String, QueueUsage> demand, Set<String> gone) {}
 
-  JobRoomInQueues(Handle handle, QueueAccounting accounting, Vacancies vacancies) {
+  JobRoomInQueues(Handle handle, ShortcutCheck check, RoomPrecedence precedence, Supplier<QueueRules> queueRules,
+      QueueAccounting accounting, Vacancies vacancies) {
     this.handle = handle;
+    this.precedence = precedence;
+    this.queueRules = queueRules;
     this.accounting = accounting;
     this.vacancies = vacancies;
-    this.check = SchedulerServices.of(handle).shortcutCheck;
+    this.check = check;
   }
 
   /** Sets the function that returns the hold for the lost members of a pending pod's gang. */
@@ -222,7 +229,7 @@ public final class JobRoomInQueues {
   }
 
   private boolean isClosed(JobRoom hold, PodInfo pod) {
-    return SchedulerServices.of(handle).precedence.accessTo(hold, pod) == JobRoom.Access.CLOSED;
+    return precedence.accessTo(hold, pod) == JobRoom.Access.CLOSED;
   }
 
   /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */
@@ -274,7 +281,7 @@ public final class JobRoomInQueues {
   private void startOver(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
       if (LivePods.isPending(handle, pod)) {
-        SchedulerServices.of(handle).queueRules.get().startOver(pod);
+        queueRules.get().startOver(pod);
         handle.activate(pod);
       }
     }

@@ -25,7 +25,7 @@ public record JobStandings(SchedulerQueues queues) {
   /** Returns the same once victims have released so much in each queue. */
   public QuotaStanding afterEvictions(PodInfo pod, QueueAmounts uncharged, Function<String, QueueAmounts> released) {
     String leaf = queues.job(pod).membership().queue();
-    if (leaf.isEmpty() && queues.borrowsWithoutQueue(pod)) {
+    if (leaf.isEmpty() && queues.withoutQueue().borrows(pod)) {
       return QuotaStanding.OF_UNLABELLED;
     }
     NodePools pools = NodePools.of(queues.accounting());

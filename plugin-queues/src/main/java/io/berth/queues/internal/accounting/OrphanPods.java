@@ -8,7 +8,6 @@ import io.berth.framework.metrics.Gauge;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,12 +41,12 @@ final class OrphanPods {
   /** A queue that has lost its root, in the {@link StoredState}. */
   private record Stored(String queue, Instant until) {}
 
-  OrphanPods(Handle handle, SchedulerQueues queues) {
+  OrphanPods(Handle handle, StoredState state, SchedulerQueues queues) {
     this.queues = queues;
     timers = handle.timers();
     gauge = handle.metrics().gauge("berth_orphan_pods", "Placed pods whose queue does not exist or has no root.", "queue_name");
     events = FindingReporter.withoutLog(handle, this::findings); // the queue's own finding is logged
-    state = SchedulerServices.of(handle).storedState;
+    this.state = state;
     state.add("lostQueues", Stored.class, this::saveLost,
         entries -> entries.forEach(entry -> graceEnds.put(entry.queue, state.atMost(GRACE, entry.until))));
     state.add("queues", String.class, () -> rooted.stream().sorted().toList(), this::restoreRooted);

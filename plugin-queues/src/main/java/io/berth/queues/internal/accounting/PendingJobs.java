@@ -5,8 +5,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.PodVersions;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The index of the {@link PendingJob} of each pending pod. A job is built when it is first needed after a change, also in a trial. */
 public final class PendingJobs {
   private final Handle handle;
+  private final RoomPrecedence precedence;
   private final SchedulerQueues queues;
   private final ShortcutCheck check;
   private final Set<String> podKeys = new LinkedHashSet<>();
@@ -59,10 +60,11 @@ public final class PendingJobs {
     }
   }
 
-  PendingJobs(Handle handle, SchedulerQueues queues) {
+  PendingJobs(Handle handle, ShortcutCheck check, RoomPrecedence precedence, SchedulerQueues queues) {
     this.handle = handle;
+    this.precedence = precedence;
     this.queues = queues;
-    this.check = SchedulerServices.of(handle).shortcutCheck;
+    this.check = check;
   }
 
   private static List<PodInfo> missingCoreOf(@Nullable PodGroupState group) {
@@ -104,7 +106,7 @@ public final class PendingJobs {
     if (job != null && job.gang() != null) {
       return job.shape();
     }
-    Object admission = SchedulerServices.of(handle).precedence.admissionOf(pod);
+    Object admission = precedence.admissionOf(pod);
     return job == null || admission == null ? pod.uid() : List.of(job.shape(), admission);
   }
 

@@ -22,9 +22,9 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.math.BigDecimal;
@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlannedUsage {
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
   private final QueueAccounting accounting;
   private final RoomControl room;
   private final HeldRoom held;
@@ -87,15 +88,17 @@ public final class PlannedUsage {
     }
   }
 
-  PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Supplier<PodsOnUnreachableNodes> lost) {
+  PlannedUsage(Handle handle, RoomControl room, HeldRoom held, ShortcutCheck shortcutCheck, QueueAccounting accounting,
+      JobRoomInQueues jobs, Supplier<PodsOnUnreachableNodes> lost) {
     this.handle = handle;
+    this.shortcutCheck = shortcutCheck;
     this.accounting = accounting;
     this.jobs = jobs;
     this.lost = lost;
-    room = SchedulerServices.of(handle).room;
-    held = SchedulerServices.of(handle).held;
+    this.room = room;
+    this.held = held;
     room.onPodChange(handle, pod -> podChanged(pod.key()));
-    SchedulerServices.of(handle).shortcutCheck.addAudit(this::audit);
+    shortcutCheck.addAudit(this::audit);
   }
 
   private void audit() {
@@ -103,7 +106,7 @@ public final class PlannedUsage {
         .toList().forEach(key -> {
           Correction fresh = Optional.ofNullable(counted(key)).map(this::correction).orElse(null);
           if (!String.valueOf(byPodKey.get(key)).equals(String.valueOf(fresh))) {
-            SchedulerServices.of(handle).shortcutCheck.fail("the planned usage counts pod " + key + " as " + byPodKey.get(key)
+            shortcutCheck.fail("the planned usage counts pod " + key + " as " + byPodKey.get(key)
                 + " instead of " + fresh);
           }
         });

@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
+import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.room.LeavingPods;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Instant;
@@ -47,10 +48,10 @@ public final class PodsOnUnreachableNodes {
 
   private record Ending(String node, Instant chargedUntil) {}
 
-  PodsOnUnreachableNodes(Handle handle, SchedulerQueues queues) {
+  PodsOnUnreachableNodes(Handle handle, LoopFailures loopFailures, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.ticker = new Ticker(handle, "unreachable_nodes", this::review);
+    this.ticker = new Ticker(handle, loopFailures, "unreachable_nodes", this::review);
     terminating = handle.usage(pod -> pod.terminating() ? new Ending(pod.nodeName(), chargedUntil(pod)) : null, pod -> Resources.EMPTY);
     terminating.addListener((before, after) -> {
       if (queues.outages().isUnreachable(requireNonNull(after == null ? before : after).key().node) && !handle.planning().isInTrial()) {

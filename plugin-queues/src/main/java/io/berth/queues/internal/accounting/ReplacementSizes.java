@@ -8,8 +8,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.internal.AccountingAccess;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.QueueRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class ReplacementSizes {
   private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
 
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
   private final SchedulerQueues queues;
   private final ClaimCeilings ceilings;
   private final List<Function<PodInfo, @Nullable Predecessor>> finders = new ArrayList<>();
@@ -42,8 +44,9 @@ public final class ReplacementSizes {
 
   private record Replacement(PodInfo pod, List<String> claims, Predecessor predecessor) {}
 
-  ReplacementSizes(Handle handle, SchedulerQueues queues) {
+  ReplacementSizes(Handle handle, Supplier<QueueRules> queueRules, SchedulerQueues queues) {
     this.handle = handle;
+    this.queueRules = queueRules;
     this.queues = queues;
     ceilings = AccountingAccess.get().ceilings(queues.accounting());
     review = new Batch(handle, REVIEW_DELAY, () -> List.copyOf(replacements.keySet()), keys -> keys.forEach(this::review));
@@ -83,7 +86,7 @@ public final class ReplacementSizes {
       known.claims.forEach(claim -> keepTo(claim, null));
     } else if (update(pod)) {
       queues.podChanged(key);
-      SchedulerServices.of(handle).queueRules.get().startOver(pod);
+      queueRules.get().startOver(pod);
       handle.activate(pod);
     }
   }

@@ -11,7 +11,6 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.nodes.NodeStates;
-import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Bound;
@@ -26,7 +25,6 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.berth.resize.queues.SharedGpus;
 import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FitCheckLink;
@@ -49,7 +47,6 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +63,7 @@ public final class SchedulerQueues implements QueueListener {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerQueues.class);
 
   private final Handle handle;
+  private final LoopFailures loopFailures;
   private final QueueAccounting accounting = new QueueAccounting(this);
   private final Vacancies vacancies;
   private final JobRoomInQueues jobRoom;
@@ -76,7 +74,7 @@ public final class SchedulerQueues implements QueueListener {
   private final NodeGpus nodes;
   private final PlacementQuestions questions = new PlacementQuestions(this);
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
-  private final Set<String> profilesThatBorrow = new HashSet<>();
+  private final PodsWithoutQueue withoutQueue;
   private final Usage<QueuePod> books;
   private final PodGpus gpus;
   private final ClaimAlternatives alternatives;
@@ -103,35 +101,37 @@ public final class SchedulerQueues implements QueueListener {
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
-    rules = SchedulerServices.of(handle).rules;
-    held = SchedulerServices.of(handle).held;
-    pending = new PendingJobs(handle, this);
-    sizes = new ReplacementSizes(handle, this);
-    dependents = new Dependents(handle, this);
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.loopFailures = services.loopFailures;
+    rules = services.rules;
+    held = services.held;
+    pending = new PendingJobs(handle, services.shortcutCheck, services.precedence, this);
+    sizes = new ReplacementSizes(handle, services.queueRules, this);
+    dependents = new Dependents(handle, services.shortcutCheck, this);
     nodes = new NodeGpus(this, held.shortcutCheck());
     ranks = new JobRanks(this, held.shortcutCheck());
-    vacancies = new Vacancies(handle, this);
-    jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
-    planned = new PlannedUsage(handle, accounting, jobRoom, this::lost);
+    vacancies = new Vacancies(handle, services.shortcutCheck, services.room, this);
+    jobRoom = new JobRoomInQueues(handle, services.shortcutCheck, services.precedence, services.queueRules, accounting, vacancies);
+    planned = new PlannedUsage(handle, services.room, services.held, services.shortcutCheck, accounting, jobRoom, this::lost);
     planned.onChange(queue -> version++);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
-    lost = new PodsOnUnreachableNodes(handle, this);
-    tainted = new TaintedGpus(handle, accounting, this::gpusChanged);
+    lost = new PodsOnUnreachableNodes(handle, services.loopFailures, this);
+    tainted = new TaintedGpus(handle, services.engine, accounting, this::gpusChanged);
     outages = new NodeOutages(handle, tainted, lost::reachabilityChanged);
     starting = new StartingNodes(handle, accounting);
-    ended = SchedulerServices.of(handle).unreleased;
-    orphans = new OrphanPods(handle, this);
-    unusedReservations = new UnusedReservations(handle);
+    ended = services.unreleased;
+    orphans = new OrphanPods(handle, services.storedState, this);
+    unusedReservations = new UnusedReservations(handle, services.pendingTimers);
     publisher = new QueuePublisher(handle, accounting, queues, orphans, vacancies);
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
-    SchedulerServices.of(handle).storedState.enable();
-    AccountingAccess.get().storeJobs(accounting, SchedulerServices.of(handle).storedState);
+    services.storedState.enable();
+    AccountingAccess.get().storeJobs(accounting, services.storedState);
     podWarnings = new PodWarnings(handle, accounting, owners, QueuePublisher.DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
-    Supplier<DeviceRules> devices = SchedulerServices.of(handle).deviceRules;
+    Supplier<DeviceRules> devices = services.deviceRules;
     AccountingAccess.get().selectDevicesWith(accounting, (expression, driver, device) -> devices.get().selects(expression, driver, device));
     follow(handle.informer(ResourceKind.DEVICE_CLASSES));
     follow(handle.informer(ResourceKind.RESOURCE_CLAIMS));
@@ -140,6 +140,7 @@ public final class SchedulerQueues implements QueueListener {
     follow(handle.informer(ResourceKind.NODES));
     // The trimmed pod is the key, so the books report every change that matters to a queue.
     books = handle.usage(this::read, pod -> Resources.EMPTY);
+    withoutQueue = new PodsWithoutQueue(accounting, books, this::usesQueues, this::knowsOwners, rules);
     books.addListener(this::charged);
     ObjectChanges.follow(handle.informer(ResourceKind.PODS), (before, pod) -> Stream.ofNullable(pod).forEach(accounting::updateProgress));
     held.onChange(this::holdChanged);
@@ -174,7 +175,7 @@ public final class SchedulerQueues implements QueueListener {
 
   /** Returns the result of a search for a waiting job, or the fallback if it throws. See {@link LoopFailures#search}. */
   public <T> T searchIn(String loop, String step, PodInfo pod, Supplier<T> work, Supplier<T> fallback) {
-    return SchedulerServices.of(handle).loopFailures.search(loop, step, pod,
+    return loopFailures.search(loop, step, pod,
         () -> Optional.of(pod).filter(head -> pending().podKeys().contains(head.key())).map(head -> job(head).membership().queue()),
         work, fallback);
   }
@@ -359,34 +360,8 @@ public final class SchedulerQueues implements QueueListener {
     return rules.get().has(SchedulerRule.SAVES_WORK);
   }
 
-  /** Returns whether the pod yields to all pods of queues, like those with which an autoscaler keeps spare nodes. */
-  public boolean isPlaceholder(PodInfo pod) {
-    return savesWork() && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
-  }
-
-  /** Lets the pods of a profile {@linkplain #borrowsWithoutQueue borrow without a queue}. Call it while plugins are created. */
-  public void lendTo(String profile) {
-    profilesThatBorrow.add(profile);
-  }
-
-  /**
-   * Returns whether the pod is preemptible, and has GPUs but no queue. Any queue may reclaim those GPUs for its quota. A pod whose owner
-   * cannot be read may well have a queue, so it does not count.
-   */
-  public boolean borrowsWithoutQueue(PodInfo pod) {
-    return isPreemptibleWithoutQueue(pod)
-        && accounting.demand(requireNonNull(books.charge(pod.uid())).key(), pod.nodeName()).get(QueueResource.GPU).signum() > 0;
-  }
-
-  /** Returns whether the pod would {@linkplain #borrowsWithoutQueue borrow without a queue} if it had GPUs. */
-  public boolean isPreemptibleWithoutQueue(PodInfo pod) {
-    Charge<QueuePod> known = profilesThatBorrow.contains(pod.schedulerName()) ? books.charge(pod.uid()) : null;
-    if (known == null) {
-      return false;
-    }
-    PodJob job = accounting.job(known.key());
-    return !job.usesQueues() && job.membership().preemptible() && knowsOwners(job) && !isPlaceholder(pod) && !pod.isSystemCritical()
-        && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet") && !SharedGpus.isReservation(pod.pod());
+  public PodsWithoutQueue withoutQueue() {
+    return withoutQueue;
   }
 
   /** Returns the accounting's entry for this very pod, or {@code null}. */

@@ -9,7 +9,7 @@ import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.internal.AccountingAccess;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.EngineView;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaint;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
@@ -39,9 +39,9 @@ public final class TaintedGpus {
   private final Set<String> nodesWithGpus = new TreeSet<>();
 
   /** Follows the rules, and calls back for each node whose count may have changed with one. */
-  TaintedGpus(Handle handle, QueueAccounting accounting, Consumer<String> onChange) {
+  TaintedGpus(Handle handle, EngineView engine, QueueAccounting accounting, Consumer<String> onChange) {
     this.accounting = accounting;
-    SchedulerServices.of(handle).engine.ifWatched(ResourceKind.DEVICE_TAINT_RULES, rules -> ObjectChanges.follow(rules, (before, after) -> {
+    engine.ifWatched(ResourceKind.DEVICE_TAINT_RULES, rules -> ObjectChanges.follow(rules, (before, after) -> {
       if (ruleChanged(requireNonNull(after == null ? before : after).getMetadata().getName(), after)) {
         List.copyOf(nodesWithGpus).forEach(onChange);
       }

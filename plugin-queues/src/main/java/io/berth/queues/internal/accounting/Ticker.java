@@ -1,7 +1,6 @@
 package io.berth.queues.internal.accounting;
 
 import io.berth.framework.Handle;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LoopFailures;
 import java.time.Duration;
@@ -27,11 +26,10 @@ public final class Ticker {
   }
 
   /** Creates a ticker. If the task keeps failing, the scheduler's readiness and metrics show the name of the loop. */
-  public Ticker(Handle handle, String loop, Runnable task) {
-    LoopFailures failures = SchedulerServices.of(handle).loopFailures;
-    failures.register(loop);
+  public Ticker(Handle handle, LoopFailures loopFailures, String loop, Runnable task) {
+    loopFailures.register(loop);
     this.handle = handle;
-    this.task = () -> failures.run(loop, task, () -> requestAt(handle.timers().now().plus(LoopFailures.RETRY)));
+    this.task = () -> loopFailures.run(loop, task, () -> requestAt(handle.timers().now().plus(LoopFailures.RETRY)));
     this.alarm = new Alarm(handle, this::request);
     this.earliestNanos = handle.timers().nanoTime();
   }

@@ -6,7 +6,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.resize.queues.SharedGpus;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import java.time.Duration;
@@ -48,10 +47,10 @@ public final class UnusedReservations {
     }
   }
 
-  UnusedReservations(Handle handle) {
+  UnusedReservations(Handle handle, PendingPluginTimers pendingTimers) {
     this.handle = handle;
     warnings = new GroupWarnings(handle);
-    pendingTimers = SchedulerServices.of(handle).pendingTimers;
+    this.pendingTimers = pendingTimers;
     toWarnOf = new Batch(handle, WARNING_DELAY, () -> unused, groups -> groups.stream().filter(unused::contains).forEach(this::warn));
     handle.usage(Part::of).addListener((before, after) -> {
       count(before, -1);

@@ -13,10 +13,10 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.PodControllers.Replica;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.time.Instant;
 import java.util.HashMap;
@@ -47,6 +47,7 @@ public final class Vacancies {
   private static final String ANY_QUEUE = "*";
 
   private final Handle handle;
+  private final RoomControl room;
   private final SchedulerQueues queues;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
@@ -71,11 +72,11 @@ public final class Vacancies {
   /** The vacancies in a queue or below it. Unless they are empty, a service and a PodGroup narrow them down. */
   private record Scope(String queue, String service, String group) {}
 
-  Vacancies(Handle handle, SchedulerQueues queues) {
+  Vacancies(Handle handle, ShortcutCheck shortcutCheck, RoomControl room, SchedulerQueues queues) {
     this.handle = handle;
+    this.room = room;
     this.queues = queues;
-    ShortcutCheck check = SchedulerServices.of(handle).shortcutCheck;
-    check.addAudit(() -> allSums.forEach(sums -> sums.audit(check, each -> "the vacancy of pod " + each.pod.key())));
+    shortcutCheck.addAudit(() -> allSums.forEach(sums -> sums.audit(shortcutCheck, each -> "the vacancy of pod " + each.pod.key())));
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
@@ -439,7 +440,7 @@ public final class Vacancies {
 
   private boolean isOnlyNominated(String uidOfHeir) {
     PodWait wait = handle.podWait(uidOfHeir);
-    return wait != null && !SchedulerServices.of(handle).room.isPlaced(wait.pod());
+    return wait != null && !room.isPlaced(wait.pod());
   }
 
   /** Unless it passes on all, an old pod passes on as much as its heirs have. So a replica counts with the larger of its two pods. */

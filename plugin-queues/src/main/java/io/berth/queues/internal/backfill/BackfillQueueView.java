@@ -36,6 +36,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
@@ -62,12 +63,17 @@ import org.jspecify.annotations.Nullable;
 /** Backfill's questions to the queues and to fair share, with the answers for a scheduler that lacks those plugins. */
 public final class BackfillQueueView {
   private final Handle handle;
+  private final Supplier<DeviceRules> deviceRules;
+  private final PodAges ages;
   private @Nullable SchedulerQueues queues;
   private @Nullable Limits limits;
   private @Nullable SharedFairShare fairShare;
 
   private BackfillQueueView(Handle handle) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.deviceRules = services.deviceRules;
+    this.ages = services.ages;
   }
 
   public static BackfillQueueView of(Handle handle) {
@@ -147,7 +153,7 @@ public final class BackfillQueueView {
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */
   boolean isOwnerAgainst(PodInfo pod, Supplier<QuotaStanding> held) {
     QuotaStanding own = standingOf(pod);
-    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get()) && !SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
+    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get()) && !deviceRules.get().isJobSizedByNode(pod);
   }
 
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */
@@ -159,7 +165,7 @@ public final class BackfillQueueView {
 
   /** Returns whether the pod yields to all pods of queues, so that no room is held for it. */
   boolean isPlaceholder(PodInfo pod) {
-    return queues != null && queues.isPlaceholder(pod);
+    return queues != null && queues.withoutQueue().isPlaceholder(pod);
   }
 
   /** Returns whether a limit or quota keeps the pod out of the scheduling queue. */
@@ -249,7 +255,6 @@ public final class BackfillQueueView {
 
   /** Returns a test for the pods of older jobs that have the queue and shape of the job with these members. */
   Predicate<PodInfo> olderEqualsOf(Collection<PodInfo> members) {
-    PodAges ages = SchedulerServices.of(handle).ages;
     Instant since = members.stream().map(ages::since).min(Comparator.naturalOrder()).orElse(Instant.MIN);
     Set<Object> shapes = members.stream().map(this::shapeOf).collect(Collectors.toSet());
     return pod -> ages.since(pod).isBefore(since) && shapes.contains(shapeOf(pod));
@@ -330,7 +335,7 @@ public final class BackfillQueueView {
 
   private int placeBesideUnqueued(PodInfo pod, @Nullable QueueShare share) {
     if (share == null) {
-      return queues != null && queues.borrowsWithoutQueue(pod) ? 2 : 0;
+      return queues != null && queues.withoutQueue().borrows(pod) ? 2 : 0;
     }
     return standingOf(pod).isWithinOwnQuota() ? 1 : 3;
   }

@@ -16,7 +16,6 @@ import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.Predecessor;
 import io.berth.queues.internal.accounting.Vacancy;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.FitCheckLink;
@@ -71,6 +70,8 @@ final class GangMemberHolds {
   private static final String VOLCANO_JOB_LABEL = "volcano.sh/job-name";
 
   private final Handle handle;
+  private final HeldRoom held;
+  private final StoredState storedState;
   private final BackfillQueueView queues;
   private final Duration period;
   private final Predicate<PodInfo> isServed;
@@ -92,8 +93,11 @@ final class GangMemberHolds {
       Predicate<PodInfo> olderEquals, long restarting) {}
 
   /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
-  GangMemberHolds(Handle handle, BackfillQueueView queues, Duration period, Predicate<PodInfo> isServed) {
+  GangMemberHolds(Handle handle, StoredState storedState, HeldRoom held, BackfillQueueView queues, Duration period,
+      Predicate<PodInfo> isServed) {
     this.handle = handle;
+    this.held = held;
+    this.storedState = storedState;
     this.queues = queues;
     this.period = period;
     this.isServed = isServed;
@@ -106,7 +110,7 @@ final class GangMemberHolds {
           lost(gang, pod);
         }
       });
-      SchedulerServices.of(handle).storedState.add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+      storedState.add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
     }
   }
 
@@ -134,9 +138,8 @@ final class GangMemberHolds {
     List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(queues.withQueueLabels(pod)))
         .toList();
     long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
-    HeldRoom holds = SchedulerServices.of(handle).held;
     Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
-    holds.devicesOf(List.of(pod))
+    held.devicesOf(List.of(pod))
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
     JobRoom entry = roomOf(gang, lost, devices);
     Instant now = handle.timers().now();
@@ -181,12 +184,12 @@ final class GangMemberHolds {
 
   private void hold(Loss loss) {
     Loss earlier = losses.put(loss.gang.id(), loss);
-    SchedulerServices.of(handle).held.put(earlier == null ? null : earlier.entry, loss.entry);
+    held.put(earlier == null ? null : earlier.entry, loss.entry);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers())
           .log("gang {} has lost pod {}, whose room is held", loss.gang.root().name(), loss.lost.get(0).key());
     }
-    SchedulerServices.of(handle).storedState.changed();
+    storedState.changed();
     reviewLater();
   }
 
@@ -203,8 +206,8 @@ final class GangMemberHolds {
       return;
     }
     Loss seen = losses.get(gang.id());
-    Instant firstGone = SchedulerServices.of(handle).storedState.atMost(LONGEST_TERMINATION, stored.firstGone());
-    Instant lastGone = SchedulerServices.of(handle).storedState.atMost(LONGEST_TERMINATION, stored.lastGone());
+    Instant firstGone = storedState.atMost(LONGEST_TERMINATION, stored.firstGone());
+    Instant lastGone = storedState.atMost(LONGEST_TERMINATION, stored.lastGone());
     Stream<PodInfo> leftSince = gang.leaving().stream()
         .filter(pod -> !pod.nodeName().isEmpty() && lost.stream().noneMatch(known -> known.uid().equals(pod.uid())))
         .filter(pod -> JobSetPods.isMember(pod) && JobSetPods.attemptOf(pod) == JobSetPods.attemptOf(lost.get(0)));
@@ -333,7 +336,7 @@ final class GangMemberHolds {
     if (!queues.heldReplicasAmong(loss.lost).isEmpty()) {
       withReplicas.add(loss.gang.id());
     } else if (withReplicas.remove(loss.gang.id())) {
-      SchedulerServices.of(handle).held.amend(loss.entry, loss.entry.inQueues());
+      held.amend(loss.entry, loss.entry.inQueues());
       queues.tellHeldPods(loss.entry);
     }
   }
@@ -389,9 +392,9 @@ final class GangMemberHolds {
   private void end(Loss loss, String reason) {
     losses.remove(loss.gang.id());
     withReplicas.remove(loss.gang.id());
-    SchedulerServices.of(handle).storedState.changed();
+    storedState.changed();
     allowance.spend(loss.gang.id(), loss.firstGone, handle.timers().now());
-    SchedulerServices.of(handle).held.end(loss.entry, reason);
+    held.end(loss.entry, reason);
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", loss.entry.view().job(), reason);
   }
 }

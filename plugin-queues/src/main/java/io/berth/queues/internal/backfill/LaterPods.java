@@ -10,7 +10,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.resize.queues.SharedGpus;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,13 +28,15 @@ import java.util.TreeMap;
  */
 final class LaterPods {
   private final Handle handle;
+  private final HeldRoom held;
   private final BackfillQueueView queues;
   private final MinResources minResources;
   /** The holds of the jobs that have started, each with its first pod. */
   private final Map<JobRoom, PodInfo> holds = new LinkedHashMap<>();
 
-  LaterPods(Handle handle, BackfillQueueView queues) {
+  LaterPods(Handle handle, HeldRoom held, BackfillQueueView queues) {
     this.handle = handle;
+    this.held = held;
     this.queues = queues;
     minResources = MinResources.of(handle);
     minResources.onRelease(this::review);
@@ -68,7 +70,7 @@ final class LaterPods {
         List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
         pod -> minResources.areSiblings(first, pod) || queues.priority(pod) > priority ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     holds.put(hold, first);
-    SchedulerServices.of(handle).held.put(null, hold);
+    held.put(null, hold);
   }
 
   /** Returns whether room is held for the pod's job after its start. */
@@ -80,7 +82,7 @@ final class LaterPods {
     new LinkedHashMap<>(holds).forEach((hold, first) -> {
       if (!minResources.awaitsLaterPods(first)) {
         holds.remove(hold);
-        SchedulerServices.of(handle).held.end(hold, "they are placed, or have not come in time");
+        held.end(hold, "they are placed, or have not come in time");
       }
     });
   }

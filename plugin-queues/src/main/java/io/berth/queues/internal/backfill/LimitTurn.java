@@ -10,13 +10,13 @@ import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +52,7 @@ final class LimitTurn {
 
   private final Turn.Parts parts;
   private final Handle handle;
+  private final Refusals refusals;
   private final BackfillQueueView queues;
   private final WaitingJob job;
   private final Set<String> members;
@@ -81,6 +82,7 @@ final class LimitTurn {
   LimitTurn(Turn.Parts parts, WaitingJob job, Duration askedBefore, Predicate<PodInfo> goesFirst) {
     this.parts = parts;
     this.handle = parts.handle();
+    this.refusals = parts.services().refusals;
     this.queues = parts.queues();
     this.job = job;
     this.askedBefore = askedBefore;
@@ -92,7 +94,7 @@ final class LimitTurn {
 
   /** Returns the pods that must end before the job's queues admit it. They are none if it is admitted now, or never will be. */
   static List<PodInfo> podsInTheWayOf(WaitingJob job, Turn.Parts parts) {
-    return new SoonestRoom(parts.handle(), parts.ends(), parts.queues(), job, List.of()).awaitedForBounds();
+    return new SoonestRoom(parts, job, List.of()).awaitedForBounds();
   }
 
   private static Set<String> uidsOf(List<PodInfo> pods) {
@@ -242,13 +244,13 @@ final class LimitTurn {
 
   void showNotice() {
     Refusal notice = notice();
-    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, notice));
+    job.pods().forEach(pod -> refusals.record(pod, Remedy.BACKFILL, notice));
   }
 
   void end(String reason) {
     stage = Stage.OVER;
     queues.holdInQueues(requireNonNull(hold), false);
-    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
+    job.pods().forEach(pod -> refusals.withdraw(pod, Remedy.BACKFILL));
     handle.activator().activate(job.pods());
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: the limit is no longer held, because {}", job.name(), reason);
   }

@@ -3,8 +3,8 @@ package io.berth.queues.internal.backfill;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link LimitTurn} to the jobs that {@link Turns} finds first in line. A job that has asked for nodes in vain gets no second one. */
 final class LimitTurns {
   private final Turn.Parts parts;
+  private final Supplier<DeviceRules> deviceRules;
   private final BackfillQueueView queues;
   private final WaitingOrder waiting;
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
@@ -30,6 +32,7 @@ final class LimitTurns {
   private final Map<String, Duration> timeAsked = new HashMap<>();
 
   LimitTurns(Turn.Parts parts, WaitingOrder waiting) {
+    this.deviceRules = parts.services().deviceRules;
     this.parts = parts;
     this.queues = parts.queues();
     this.waiting = waiting;
@@ -56,7 +59,7 @@ final class LimitTurns {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
     if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head)
-        || SchedulerServices.of(parts.handle()).deviceRules.get().isJobSizedByNode(head)) {
+        || deviceRules.get().isJobSizedByNode(head)) {
       return null;
     }
 

@@ -14,16 +14,18 @@ import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.SchedulerQueues;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IdleAllowance;
+import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -55,6 +57,9 @@ final class LostJobHolds {
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
   private final Handle handle;
+  private final PodAges ages;
+  private final HeldRoom heldRoom;
+  private final StoredState storedState;
   private final BackfillQueueView view;
   private final SchedulerQueues queues;
   private final GangMemberHolds memberHolds;
@@ -86,8 +91,12 @@ final class LostJobHolds {
     }
   }
 
-  LostJobHolds(Handle handle, BackfillQueueView view, SchedulerQueues queues, GangMemberHolds memberHolds, Duration period) {
+  LostJobHolds(Handle handle, StoredState storedState, PodAges ages, HeldRoom heldRoom, BackfillQueueView view, SchedulerQueues queues,
+      GangMemberHolds memberHolds, Duration period) {
     this.handle = handle;
+    this.ages = ages;
+    this.heldRoom = heldRoom;
+    this.storedState = storedState;
     this.view = view;
     this.queues = queues;
     this.memberHolds = memberHolds;
@@ -98,7 +107,7 @@ final class LostJobHolds {
     jobs.addListener((uid, before, after) -> reviewIfLost(uid));
     pods = handle.usage(pod -> pod.terminating() ? null : controllerOf(pod), pod -> Resources.EMPTY);
     pods.addListener((before, after) -> reviewIfLost(requireNonNull(after == null ? before : after).key()));
-    SchedulerServices.of(handle).storedState.add("lostJobs", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+    storedState.add("lostJobs", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   private static @Nullable String controllerOf(PodInfo pod) {
@@ -113,9 +122,9 @@ final class LostJobHolds {
       return;
     }
     Instant now = handle.timers().now();
-    Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, SchedulerServices.of(handle).ages.since(pod)));
+    Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, ages.since(pod)));
     loss.lost.add(view.withQueueLabels(pod));
-    loss.devices.put(pod.uid(), SchedulerServices.of(handle).held.devicesOf(pod));
+    loss.devices.put(pod.uid(), heldRoom.devicesOf(pod));
     loss.lastGone = Collections.max(List.of(loss.lastGone, now, LeavingPods.endOfGrace(pod).orElse(now)));
     hold(controller, loss, loss.lost);
     alarm.ringBy(now);
@@ -171,7 +180,7 @@ final class LostJobHolds {
     if (hold != null) {
       queues.jobRoom().awaitsCreation(hold);
       if (loss.isOnNodes) {
-        SchedulerServices.of(handle).held.put(wasOnNodes ? earlier : null, hold);
+        heldRoom.put(wasOnNodes ? earlier : null, hold);
       } else {
         queues.holdInQueues(hold, true);
       }
@@ -179,9 +188,9 @@ final class LostJobHolds {
     if (earlier != null && !wasOnNodes) {
       queues.holdInQueues(earlier, false);
     } else if (earlier != null && !loss.isOnNodes) {
-      SchedulerServices.of(handle).held.end(earlier, "the job no longer awaits a replacement");
+      heldRoom.end(earlier, "the job no longer awaits a replacement");
     }
-    SchedulerServices.of(handle).storedState.changed();
+    storedState.changed();
   }
 
   /** The room of a victim is its winner's, and that of a drained pod is closed. */
@@ -199,7 +208,7 @@ final class LostJobHolds {
     return GangMemberHolds.roomOf("the replacement of pod " + first.key(), held, devices, pod -> {
       boolean isBehind =
           view.priority(pod) < priority
-              || (view.priority(pod) == priority && SchedulerServices.of(handle).ages.since(pod).isAfter(loss.since));
+              || (view.priority(pod) == priority && ages.since(pod).isAfter(loss.since));
       return isBehind && !controller.equals(controllerOf(pod)) && queues.job(pod).membership().queue().equals(queue)
           && handle.room().reservationOf(pod) == null ? JobRoom.Access.CLOSED : JobRoom.Access.OPEN;
     });
@@ -215,10 +224,10 @@ final class LostJobHolds {
 
   private void restore(StoredLoss stored) {
     List<PodInfo> lost = stored.pods().stream().map(pod -> PodInfo.of(pod, handle.effectiveRequests())).toList();
-    var loss = new Loss(stored.firstGone(), SchedulerServices.of(handle).ages.since(lost.get(0)));
+    var loss = new Loss(stored.firstGone(), ages.since(lost.get(0)));
     loss.lost.addAll(lost);
     loss.devices.putAll(stored.devices());
-    loss.lastGone = SchedulerServices.of(handle).storedState.atMost(GangMemberHolds.LONGEST_TERMINATION, stored.lastGone());
+    loss.lastGone = storedState.atMost(GangMemberHolds.LONGEST_TERMINATION, stored.lastGone());
     if (byController.putIfAbsent(stored.gang(), loss) == null) {
       hold(stored.gang(), loss, lost);
       alarm.ringBy(handle.timers().now());

@@ -11,7 +11,7 @@ import io.berth.queues.internal.accounting.MemberPlaces;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.PodNeeds;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.TrialView;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayDeque;
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class NewNodeRoom {
 
   private final Handle handle;
+  private final HeldRoom held;
   private final BackfillQueueView queues;
   private final WaitingJob job;
   private final MemberPlaces places;
@@ -49,8 +50,9 @@ final class NewNodeRoom {
     }
   }
 
-  NewNodeRoom(Handle handle, WaitingJob job, MemberPlaces places, Set<String> newNodes) {
+  NewNodeRoom(Handle handle, HeldRoom held, WaitingJob job, MemberPlaces places, Set<String> newNodes) {
     this.handle = handle;
+    this.held = held;
     this.queues = BackfillQueueView.of(handle);
     this.job = job;
     this.places = places;
@@ -68,7 +70,7 @@ final class NewNodeRoom {
     Found now = view.trial(handle, trial -> {
       List<PodInfo> placed = whole.isEmpty() ? placeAsManyAsFit(trial)
           : whole.stream().filter(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess()).toList();
-      return new Found(placed, SchedulerServices.of(handle).held.devicesOf(placed), List.of());
+      return new Found(placed, held.devicesOf(placed), List.of());
     });
     if (now.placed.stream().map(PodInfo::nodeName).noneMatch(newNodes::contains)) {
       return null;

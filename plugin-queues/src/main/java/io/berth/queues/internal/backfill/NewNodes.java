@@ -24,9 +24,11 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,6 +77,9 @@ final class NewNodes {
 
   private final Turn.Parts parts;
   private final Handle handle;
+  private final HeldRoom held;
+  private final StoredState storedState;
+  private final Refusals refusals;
   private final BackfillQueueView queues;
   private final SchedulerQueues accounts;
   private final WaitingOrder waiting;
@@ -100,6 +105,10 @@ final class NewNodes {
   NewNodes(Turn.Parts parts, WaitingOrder waiting, Predicate<PodInfo> hasTurn) {
     this.parts = parts;
     this.handle = parts.handle();
+    SchedulerServices services = parts.services();
+    this.held = services.held;
+    this.storedState = services.storedState;
+    this.refusals = services.refusals;
     this.queues = parts.queues();
     this.accounts = SchedulerQueues.of(handle);
     this.waiting = waiting;
@@ -110,7 +119,7 @@ final class NewNodes {
       newUntil.put(node, handle.timers().now().plus(period));
     });
     BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
-    StoredState state = SchedulerServices.of(handle).storedState;
+    StoredState state = services.storedState;
     state.add("newNodes", Stored.class, this::save,
         entries -> entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until))));
   }
@@ -266,7 +275,7 @@ final class NewNodes {
         continue;
       }
       searchesLeft--;
-      NewNodeRoom.Found room = new NewNodeRoom(handle, job, places, newUntil.keySet()).find(promised);
+      NewNodeRoom.Found room = new NewNodeRoom(handle, held, job, places, newUntil.keySet()).find(promised);
       if (room != null) {
         promised.addAll(room.starting());
         hold(job, room);
@@ -280,7 +289,7 @@ final class NewNodes {
     Kept earlier = kept.get(job.name());
     Set<String> members = job.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     if (earlier != null && earlier.members.equals(members) && earlier.room.isSameAs(room)) {
-      SchedulerServices.of(handle).held.amend(earlier.hold, earlier.hold.inQueues()); // it may admit other pods now
+      held.amend(earlier.hold, earlier.hold.inQueues()); // it may admit other pods now
       return;
     }
     Stream<Instant> ends = newNodesOf(room).map(node -> requireNonNull(newUntil.get(node)));
@@ -294,12 +303,12 @@ final class NewNodes {
         accessTo(job, members)).awaitingNodesUntil(expiry);
     Refusal notice = TurnRefusals.awaitsStartingNodes(room.starting(), expiry);
     kept.put(job.name(), new Kept(job, members, room, hold, notice));
-    SchedulerServices.of(handle).held.put(earlier == null ? null : earlier.hold, hold);
+    held.put(earlier == null ? null : earlier.hold, hold);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: {}", view.job(), TurnNotice.of(view));
     }
-    SchedulerServices.of(handle).storedState.changed();
-    notify(job, pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, notice));
+    storedState.changed();
+    notify(job, pod -> refusals.record(pod, Remedy.BACKFILL, notice));
   }
 
   /** Higher priorities and the replacements of lost pods pass if they fit nowhere else. Borrowers never do: the gang would reclaim. */
@@ -320,10 +329,10 @@ final class NewNodes {
 
   private void end(Kept over, String reason) {
     kept.remove(over.job.name());
-    SchedulerServices.of(handle).held.end(over.hold, reason);
+    held.end(over.hold, reason);
     parts.obstacles().allChanged();
-    SchedulerServices.of(handle).storedState.changed();
-    notify(over.job, pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
+    storedState.changed();
+    notify(over.job, pod -> refusals.withdraw(pod, Remedy.BACKFILL));
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", over.hold.view().job(), reason);
   }
 

@@ -9,9 +9,10 @@ import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.queues.internal.accounting.PodsOnUnreachableNodes;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomControl;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,8 @@ final class PodEnds {
   static final Duration OVERDUE = Duration.ofMinutes(2);
 
   private final Handle handle;
+  private final RoomControl room;
+  private final HeldRoom held;
   private final Duration patience;
   private final WatchedJobs jobs;
   private final EndingRayJobs rayJobs;
@@ -46,8 +49,10 @@ final class PodEnds {
    * @param patience how long before its known end a pod that has outlasted a hold is awaited again
    * @param onDeadlineChange is called with the UID of a Job
    */
-  PodEnds(Handle handle, Duration patience, EndingRayJobs rayJobs, Consumer<String> onDeadlineChange) {
+  PodEnds(Handle handle, RoomControl room, HeldRoom held, Duration patience, EndingRayJobs rayJobs, Consumer<String> onDeadlineChange) {
     this.handle = handle;
+    this.room = room;
+    this.held = held;
     this.patience = patience;
     this.rayJobs = rayJobs;
     jobs = WatchedJobs.of(handle);
@@ -87,8 +92,8 @@ final class PodEnds {
 
   /** Returns whether the pod has won room on the node that it names, and is not placed yet. */
   boolean isWinner(PodInfo pod) {
-    return !pod.nodeName().isEmpty() && handle.room().reservationOf(pod) != null && !SchedulerServices.of(handle).room.isPlaced(pod)
-        && SchedulerServices.of(handle).held.ownNode(pod).equals(pod.nodeName());
+    return !pod.nodeName().isEmpty() && handle.room().reservationOf(pod) != null && !room.isPlaced(pod)
+        && held.ownNode(pod).equals(pod.nodeName());
   }
 
   /** Returns a value that is equal for pending pods whose known ends are equal whenever they start. */

@@ -5,8 +5,8 @@ import io.berth.queues.internal.accounting.PodsOnUnreachableNodes;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,12 +29,14 @@ final class ReplicaDeadlines {
   private static final Duration LONGEST_EXTENSION = Duration.ofMinutes(20);
 
   private final Handle handle;
+  private final StoredState storedState;
   private final Vacancies vacancies;
   private final PodsOnUnreachableNodes lost;
   private final Duration period;
 
-  ReplicaDeadlines(Handle handle, SchedulerQueues queues, Duration period) {
+  ReplicaDeadlines(Handle handle, StoredState storedState, SchedulerQueues queues, Duration period) {
     this.handle = handle;
+    this.storedState = storedState;
     this.vacancies = queues.vacancies();
     this.lost = queues.lost();
     this.period = period;
@@ -53,7 +55,7 @@ final class ReplicaDeadlines {
       }
     }
     if (!endsOfHeld(places).equals(before)) {
-      SchedulerServices.of(handle).storedState.changed();
+      storedState.changed();
     }
     return places.stream().filter(each -> !now.isBefore(endOf(each)) && !awaitsWriteOff(each, now)).toList();
   }

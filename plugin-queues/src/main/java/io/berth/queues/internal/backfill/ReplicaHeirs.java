@@ -6,9 +6,9 @@ import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
+import io.berth.services.internal.room.RoomControl;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaHeirs {
   private final Handle handle;
+  private final RoomControl room;
   private final PodControllers controllers;
   private final Vacancies vacancies;
   private final ReplicaSizes sizes;
   private final VacancyMatcher matcher;
 
-  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher matcher) {
+  ReplicaHeirs(Handle handle, RoomControl room, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher matcher) {
     this.handle = handle;
+    this.room = room;
     this.controllers = PodControllers.of(handle);
     this.vacancies = vacancies;
     this.sizes = sizes;
@@ -134,7 +136,7 @@ final class ReplicaHeirs {
   }
 
   private boolean occupies(PodInfo heir, Vacancy place) {
-    return place.pod().nodeName().equals(heir.nodeName()) && (!SchedulerServices.of(handle).room.isPlaced(heir) || vacancies.isGone(place));
+    return place.pod().nodeName().equals(heir.nodeName()) && (!room.isPlaced(heir) || vacancies.isGone(place));
   }
 
   /** A leader may start on its worker's node, and the worker then needs the leader's. */

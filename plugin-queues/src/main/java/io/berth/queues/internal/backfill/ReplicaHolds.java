@@ -23,13 +23,17 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.Evictor;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.RoomHold;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
@@ -46,6 +50,7 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +76,10 @@ final class ReplicaHolds {
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
   private final Handle handle;
+  private final HeldRoom held;
+  private final RoomControl roomControl;
+  private final Refusals refusals;
+  private final Supplier<QueueRules> queueRules;
   private final SchedulerQueues queues;
   private final GangMemberHolds memberHolds;
   private final Vacancies vacancies;
@@ -89,30 +98,34 @@ final class ReplicaHolds {
   /** Marks a {@link StoredVacancy} that keeps only its quota. Other pods may have got its room since. */
   record GivenUpNode(String oldUid) {}
 
-  ReplicaHolds(Handle handle, Duration period, GangMemberHolds memberHolds) {
+  ReplicaHolds(Handle handle, SchedulerServices services, Duration period, GangMemberHolds memberHolds) {
     this.handle = handle;
+    this.held = services.held;
+    this.roomControl = services.room;
+    this.refusals = services.refusals;
+    this.queueRules = services.queueRules;
     this.memberHolds = memberHolds;
     queues = SchedulerQueues.of(handle);
     vacancies = queues.vacancies();
     controllers = PodControllers.of(handle);
     controllers.readDeployments();
-    room = new ReplicaRoom(handle, queues, memberHolds);
+    room = new ReplicaRoom(handle, services, queues, memberHolds);
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
-    deadlines = new ReplicaDeadlines(handle, queues, period);
+    deadlines = new ReplicaDeadlines(handle, services.storedState, queues, period);
     sizes = new ReplicaSizes(handle, queues, pods);
-    matcher = new VacancyMatcher(handle, queues, pods, sizes, this::retry);
-    heirs = new ReplicaHeirs(handle, vacancies, sizes, matcher);
-    queues.sizes().findWith(new ReplicaPredecessors(handle, queues, pods, matcher, sizes)::of);
+    matcher = new VacancyMatcher(handle, services.shortcutCheck, queues, pods, sizes, this::retry);
+    heirs = new ReplicaHeirs(handle, services.room, vacancies, sizes, matcher);
+    queues.sizes().findWith(new ReplicaPredecessors(handle, services.held, queues, pods, matcher, sizes)::of);
     pods.addListener(this::charged);
-    SchedulerServices.of(handle).held.onChange(this::holdChanged);
-    SchedulerServices.of(handle).storedState.add("givenUpNodes", GivenUpNode.class,
+    services.held.onChange(this::holdChanged);
+    services.storedState.add("givenUpNodes", GivenUpNode.class,
         () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod().uid())).toList(),
         givenUpNodes::addAll);
-    SchedulerServices.of(handle).storedState.add("lostReplicas", StoredVacancy.class,
+    services.storedState.add("lostReplicas", StoredVacancy.class,
         () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
         entries -> entries.forEach(this::restore));
-    SchedulerServices.of(handle).storedState.add("replicaHeirs", StoredHeir.class,
+    services.storedState.add("replicaHeirs", StoredHeir.class,
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
   }
 
@@ -240,7 +253,7 @@ final class ReplicaHolds {
 
   private Vacancy newVacancy(Replica replica, PodInfo pod, Membership membership, int priority) {
     QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
-    List<AllocationResult> devices = SchedulerServices.of(handle).held.devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
+    List<AllocationResult> devices = held.devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
     Instant now = handle.timers().now();
     Instant due = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     return new Vacancy(replica, pod, membership, priority, charge, devices, due, due);
@@ -257,14 +270,14 @@ final class ReplicaHolds {
   /** Has pending pods start again with the first remedy, apart from the pods that were equal to them. */
   private void retry(Set<String> keys) {
     List<PodInfo> waiting = keys.stream().flatMap(key -> Stream.ofNullable(handle.pod(key)))
-        .filter(pod -> !SchedulerServices.of(handle).room.isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
+        .filter(pod -> !roomControl.isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
     for (PodInfo pod : waiting) {
       if (vacancies.awaitsPredecessor(pod)) {
         String node = requireNonNull(vacancies.claimedBy(pod)).pod().nodeName();
-        SchedulerServices.of(handle).refusals.record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
+        refusals.record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
       } else {
-        SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.EVICTION);
-        SchedulerServices.of(handle).queueRules.get().startOver(pod);
+        refusals.withdraw(pod, Remedy.EVICTION);
+        queueRules.get().startOver(pod);
       }
     }
     BackfillQueueView.of(handle).admissionChanged(waiting);
@@ -276,7 +289,7 @@ final class ReplicaHolds {
     RoomRequest.Placement first = hold.arriving().get(0);
     if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && !job.isOfVacancies()) {
       room.update(hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).toList());
-    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !SchedulerServices.of(handle).room.isPlaced(first.pod())) {
+    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !roomControl.isPlaced(first.pod())) {
       requestChanged(first, inForce);
     }
   }

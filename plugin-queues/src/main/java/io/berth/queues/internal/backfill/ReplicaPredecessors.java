@@ -12,7 +12,7 @@ import io.berth.queues.internal.accounting.Predecessor;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaPredecessors {
   private final Handle handle;
+  private final HeldRoom held;
   private final SchedulerQueues queues;
   private final PodControllers controllers;
   private final Usage<Replica> pods;
@@ -41,8 +42,10 @@ final class ReplicaPredecessors {
   private record OldPod(BigDecimal gpus, Supplier<List<AllocationResult>> devices) {}
 
   /** {@code pods} has the pods of services that are not terminating. */
-  ReplicaPredecessors(Handle handle, SchedulerQueues queues, Usage<Replica> pods, VacancyMatcher matcher, ReplicaSizes sizes) {
+  ReplicaPredecessors(Handle handle, HeldRoom held, SchedulerQueues queues, Usage<Replica> pods, VacancyMatcher matcher,
+      ReplicaSizes sizes) {
     this.handle = handle;
+    this.held = held;
     this.queues = queues;
     this.controllers = PodControllers.of(handle);
     this.pods = pods;
@@ -95,7 +98,7 @@ final class ReplicaPredecessors {
       return null;
     }
     List<OldPod> old = Stream.concat(
-        running.stream().map(each -> new OldPod(gpusOf(each), () -> SchedulerServices.of(handle).held.devicesOf(each))),
+        running.stream().map(each -> new OldPod(gpusOf(each), () -> held.devicesOf(each))),
         queues.vacancies().of(replica.service()).stream().filter(place -> !place.isHeld() && Predecessor.haveSameClaims(pod, place.pod()))
             .map(place -> new OldPod(place.charge.get(QueueResource.GPU), place::devices)))
         .sorted(Comparator.comparing(OldPod::gpus).reversed()).toList();

@@ -10,11 +10,14 @@ import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomRetries;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.UndecidedNodes;
+import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +41,10 @@ final class ReplicaRoom {
   private static final int NODES_IN_A_PART = 16;
 
   private final Handle handle;
+  private final StoredState storedState;
+  private final HeldRoom heldRoom;
+  private final RoomRetries retries;
+  private final RejectionKinds rejectionKinds;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final GangMemberHolds memberHolds;
@@ -60,8 +67,12 @@ final class ReplicaRoom {
     }
   }
 
-  ReplicaRoom(Handle handle, SchedulerQueues queues, GangMemberHolds memberHolds) {
+  ReplicaRoom(Handle handle, SchedulerServices services, SchedulerQueues queues, GangMemberHolds memberHolds) {
     this.handle = handle;
+    this.storedState = services.storedState;
+    this.heldRoom = services.held;
+    this.retries = services.retries;
+    this.rejectionKinds = services.rejectionKinds;
     this.queues = queues;
     this.vacancies = queues.vacancies();
     this.memberHolds = memberHolds;
@@ -134,7 +145,7 @@ final class ReplicaRoom {
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
-    SchedulerServices.of(handle).storedState.changed();
+    storedState.changed();
   }
 
   private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
@@ -142,19 +153,19 @@ final class ReplicaRoom {
     JobRoom earlier = byPart.get(part);
     if (earlier != null && held.isEmpty()) {
       byPart.remove(part);
-      SchedulerServices.of(handle).held.end(earlier, whyEnded(earlier));
-      SchedulerServices.of(handle).storedState.changed();
+      heldRoom.end(earlier, whyEnded(earlier));
+      storedState.changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
           .forReplicasWhile(() -> true).ofVacancies(vacancies.audienceOf(held));
       byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
-        SchedulerServices.of(handle).held.putWithoutRetry(earlier, room);
+        heldRoom.putWithoutRetry(earlier, room);
         changedParts.add(part);
       } else {
-        SchedulerServices.of(handle).held.put(earlier, room);
+        heldRoom.put(earlier, room);
       }
-      SchedulerServices.of(handle).storedState.changed();
+      storedState.changed();
     }
   }
 
@@ -178,7 +189,7 @@ final class ReplicaRoom {
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
   private void retryKeptOut(Set<String> parts) {
-    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(SchedulerServices.of(handle).retries::retryKeptOut);
+    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(retries::retryKeptOut);
   }
 
   /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
@@ -229,7 +240,7 @@ final class ReplicaRoom {
   /** A spread constraint or an affinity may admit the pod once its siblings run. */
   private boolean mayFit(Status status) {
     return !status.isRejected() || UndecidedNodes.isUndecided(status)
-        || switch (SchedulerServices.of(handle).rejectionKinds.kindOf(status)) {
+        || switch (rejectionKinds.kindOf(status)) {
           case SPREAD, POD_AFFINITY, PLAN -> true;
           default -> false;
         };

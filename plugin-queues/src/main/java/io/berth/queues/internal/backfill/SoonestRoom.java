@@ -17,6 +17,8 @@ import io.berth.queues.internal.formats.MinResources;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -59,6 +61,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SoonestRoom {
   private final Handle handle;
+  private final RoomControl roomControl;
+  private final HeldRoom held;
   private final PodEnds ends;
   private final BackfillQueueView queues;
   private final WaitingJob job;
@@ -84,14 +88,20 @@ final class SoonestRoom {
   record Room(List<PodInfo> placed, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices) {}
 
   /** Prepares the search. The departed pods have just ended, and their devices and volumes count as free. */
-  SoonestRoom(Handle handle, PodEnds ends, BackfillQueueView queues, WaitingJob job, List<PodInfo> departed) {
-    this(handle, ends, queues, job, departed, List.of());
+  SoonestRoom(Turn.Parts parts, WaitingJob job, List<PodInfo> departed) {
+    this(parts, job, departed, List.of());
   }
 
   /** Prepares the search for a turn that an earlier leader has begun. Its nodes go before equally good ones. */
-  SoonestRoom(Handle handle, PodEnds ends, BackfillQueueView queues, WaitingJob job, List<PodInfo> departed, List<String> heldBefore) {
+  SoonestRoom(Turn.Parts parts, WaitingJob job, List<PodInfo> departed, List<String> heldBefore) {
+    Handle handle = parts.handle();
+    PodEnds ends = parts.ends();
+    BackfillQueueView queues = parts.queues();
     this.departed = Stream.concat(departed.stream(), queues.endedPods().stream()).toList();
     this.handle = handle;
+    SchedulerServices services = parts.services();
+    this.roomControl = services.room;
+    this.held = services.held;
     this.ends = ends;
     this.queues = queues;
     this.job = job;
@@ -214,7 +224,7 @@ final class SoonestRoom {
   }
 
   private Stream<PodInfo> otherWinnersOn(NodeInfo node) {
-    return SchedulerServices.of(handle).room.placementsOn(node.name()).stream().filter(place -> !place.standIn())
+    return roomControl.placementsOn(node.name()).stream().filter(place -> !place.standIn())
         .map(place -> place.pod().withNodeName(node.name())).filter(pod -> ends.isWinner(pod) && !own.contains(pod.uid()));
   }
 
@@ -326,7 +336,7 @@ final class SoonestRoom {
     return view.without(departed).without(vacating).<Optional<Room>>trial(handle, trial -> {
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
-          ? Optional.of(new Room(placed, List.copyOf(vacating), SchedulerServices.of(handle).held.devicesOf(placed)))
+          ? Optional.of(new Room(placed, List.copyOf(vacating), held.devicesOf(placed)))
           : Optional.empty();
     }).orElse(null);
   }

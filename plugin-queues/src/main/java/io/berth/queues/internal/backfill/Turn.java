@@ -25,8 +25,12 @@ import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.AwayNodes;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
@@ -72,6 +76,10 @@ final class Turn {
 
   private final Parts parts;
   private final Handle handle;
+  private final HeldRoom heldRoom;
+  private final WaitAllowance waitAllowance;
+  private final RoomControl roomControl;
+  private final Refusals refusals;
   private final PodEnds ends;
   private final BackfillQueueView queues;
   private final Set<String> firstAwaited;
@@ -118,9 +126,8 @@ final class Turn {
   }
 
   /** The services that all turns of a scheduler share. */
-  record Parts(Handle handle, BackfillArgs args, PodEnds ends, BackfillQueueView queues, TurnObstacles obstacles,
-      GangMemberHolds memberHolds,
-      LaterPods laterPods) {
+  record Parts(Handle handle, SchedulerServices services, BackfillArgs args, PodEnds ends, BackfillQueueView queues,
+      TurnObstacles obstacles, GangMemberHolds memberHolds, LaterPods laterPods) {
     /** Returns how long an obstacle is sat out. An awaited gang that ends member by member keeps their room for a while. */
     Duration patience() {
       return RELEASE_TIME.plus(args.lostMemberHold());
@@ -144,6 +151,11 @@ final class Turn {
   private Turn(Parts parts, Choice choice) {
     this.parts = parts;
     this.handle = parts.handle;
+    SchedulerServices services = parts.services;
+    this.heldRoom = services.held;
+    this.waitAllowance = services.waitAllowance;
+    this.roomControl = services.room;
+    this.refusals = services.refusals;
     this.ends = parts.ends;
     this.queues = parts.queues;
     this.choice = choice;
@@ -157,7 +169,7 @@ final class Turn {
 
   /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. */
   static @Nullable Turn of(WaitingJob job, Parts parts, List<String> heldBefore) {
-    var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of(), heldBefore);
+    var search = new SoonestRoom(parts, job, List.of(), heldBefore);
     Choice choice = judge(search, search.find(0));
     return choice == null ? null : new Turn(parts, choice);
   }
@@ -177,7 +189,7 @@ final class Turn {
   Runnable suppose(WaitingJob job) {
     put(job, choice);
     return () -> {
-      SchedulerServices.of(handle).held.end(requireNonNull(entry), "the question is answered");
+      heldRoom.end(requireNonNull(entry), "the question is answered");
       withdrawNotice();
     };
   }
@@ -316,7 +328,7 @@ final class Turn {
     if (!now.isBefore(lastEndAt.plus(RELEASE_TIME))) {
       departed.clear();
     }
-    var search = new SoonestRoom(handle, ends, queues, job, departed);
+    var search = new SoonestRoom(parts, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
     if (awaitsNode(held == null, now)) {
       moveOnlyToFreeRoom(job, search);
@@ -359,20 +371,20 @@ final class Turn {
   private void sitOutObstacle() {
     state = State.OBSTRUCTED;
     JobRoom held = requireNonNull(entry);
-    SchedulerServices.of(handle).held.amend(held, held.inQueues());
+    heldRoom.amend(held, held.inQueues());
   }
 
   /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
   private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
     boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
-    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(SchedulerServices.of(handle).waitAllowance.forOneNode()));
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(waitAllowance.forOneNode()));
     return nodeLostAt != null && now.isBefore(nodeLostAt);
   }
 
   /** A member may have started during the turn, on any node. */
   private boolean isNodeAway(PodInfo member) {
     NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
-    return !SchedulerServices.of(handle).room.isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
+    return !roomControl.isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
         && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 
@@ -449,7 +461,7 @@ final class Turn {
     var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
     boolean sameNotice = earlier != null && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
     if (earlier != null && sameNotice && standing().equals(reviewedStanding) && uids(job.pods()).equals(members) && isHeld(next)) {
-      SchedulerServices.of(handle).held.amend(earlier, inQueues); // the job may have moved to other queues
+      heldRoom.amend(earlier, inQueues); // the job may have moved to other queues
       return;
     }
     choice = next;
@@ -463,11 +475,11 @@ final class Turn {
     var later = new JobRoom(PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
         accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
     entry = later;
-    SchedulerServices.of(handle).held.put(earlier, later);
+    heldRoom.put(earlier, later);
     withdrawNotice();
     notified = job.pods();
     Refusal ownTurn = TurnRefusals.ownTurn(hold);
-    notified.forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, ownTurn));
+    notified.forEach(pod -> refusals.record(pod, Remedy.BACKFILL, ownTurn));
     if (earlier == null || pods.isEmpty()) {
       handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
     } else if (!sameNotice) {
@@ -481,7 +493,7 @@ final class Turn {
   }
 
   private void withdrawNotice() {
-    notified.forEach(pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
+    notified.forEach(pod -> refusals.withdraw(pod, Remedy.BACKFILL));
   }
 
   private boolean isHeld(Choice other) {
@@ -561,7 +573,7 @@ final class Turn {
   void end(String reason) {
     JobRoom last = requireNonNull(entry);
     parts.laterPods.takeOver(last.view());
-    SchedulerServices.of(handle).held.end(last, reason);
+    heldRoom.end(last, reason);
     withdrawNotice();
     if (announced) {
       queues.tellHeldPods(last);

@@ -7,8 +7,9 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.Verdict;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.DeviceRules;
+import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TurnObstacles {
   private final Handle handle;
+  private final Supplier<DeviceRules> deviceRules;
+  private final PodAges ages;
   private final BackfillQueueView queues;
   private final EmptyCluster emptyCluster;
   private final Duration holdAfter;
@@ -35,8 +39,10 @@ final class TurnObstacles {
     boolean hasMoreRoom;
   }
 
-  TurnObstacles(Handle handle, BackfillQueueView queues, Duration holdAfter) {
+  TurnObstacles(Handle handle, Supplier<DeviceRules> deviceRules, PodAges ages, BackfillQueueView queues, Duration holdAfter) {
     this.handle = handle;
+    this.deviceRules = deviceRules;
+    this.ages = ages;
     this.queues = queues;
     this.holdAfter = holdAfter;
     emptyCluster = EmptyCluster.of(handle);
@@ -46,7 +52,7 @@ final class TurnObstacles {
   @Nullable NoTurn beforeSearch(WaitingJob job) {
     Predicate<PodInfo> maySearch =
         head -> !emptyCluster.isHopeless(head) && !queues.awaitsPredecessor(head) && queues.leavesOthersTheirShares(head)
-            && !SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(head);
+            && !deviceRules.get().isJobSizedByNode(head);
     return maySearch.test(job.head()) ? null : NoTurn.until(ofLatest(job.head(), maySearch));
   }
 
@@ -66,7 +72,7 @@ final class TurnObstacles {
    */
   @Nullable NoTurn waitingOwner(Turn turn, Predicate<PodInfo> among) {
     Instant due = handle.timers().now().minus(holdAfter);
-    Predicate<PodInfo> hasWaited = owner -> !SchedulerServices.of(handle).ages.since(owner).isAfter(due);
+    Predicate<PodInfo> hasWaited = owner -> !ages.since(owner).isAfter(due);
     PodInfo head = turn.placed().get(0).withNodeName("");
     return queues.firstToReclaim(turn.placed(), turn.awaited(), hasWaited.and(among))
         .map(owner -> new NoTurn(Refusal.NOT_NEEDED, () -> !queues.mayReclaim(owner, head), true)).orElse(null);

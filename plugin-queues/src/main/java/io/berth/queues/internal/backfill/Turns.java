@@ -72,6 +72,7 @@ final class Turns implements HeldRoom.TurnGiver {
   private static final int MOST_TURNS = 4;
 
   private final Handle handle;
+  private final LoopFailures loopFailures;
   private final BackfillArgs args;
   /** The profiles whose pods get holds for lost members, replicas and new nodes. */
   private final Set<String> profiles;
@@ -105,27 +106,32 @@ final class Turns implements HeldRoom.TurnGiver {
   }
 
   /** Serves these profiles. Only the jobs of the second set get turns. */
-  Turns(Handle handle, BackfillArgs args, Set<String> profiles, Set<String> withTurns) {
+  Turns(Handle handle, SchedulerServices services, BackfillArgs args, Set<String> profiles, Set<String> withTurns) {
     this.handle = handle;
+    this.loopFailures = services.loopFailures;
     this.args = args;
     this.profiles = profiles;
     alarm = new Alarm(handle, this::review);
     queues = BackfillQueueView.of(handle);
-    ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
-    waiting = new WaitingOrder(handle, queues, args.holdAfter(), withTurns);
-    obstacles = new TurnObstacles(handle, queues, args.holdAfter());
-    memberHolds = new GangMemberHolds(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
-    replicaHolds = args.replicaHold().isZero() || !queues.hasQueues() ? null : new ReplicaHolds(handle, args.replicaHold(), memberHolds);
+    ends = new PodEnds(handle, services.room, services.held, args.progressDeadline(),
+        new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
+    waiting = new WaitingOrder(handle, services.queueRules, services.ages, services.refusals, queues, args.holdAfter(), withTurns);
+    obstacles = new TurnObstacles(handle, services.deviceRules, services.ages, queues, args.holdAfter());
+    memberHolds = new GangMemberHolds(handle, services.storedState, services.held, queues, args.lostMemberHold(),
+        pod -> profiles.contains(pod.schedulerName()));
+    replicaHolds =
+        args.replicaHold().isZero() || !queues.hasQueues() ? null : new ReplicaHolds(handle, services, args.replicaHold(), memberHolds);
     if (!args.lostMemberHold().isZero()) {
       queues.ifSavingWork(
-          (all, shares) -> shares.onLoss(new LostJobHolds(handle, queues, all, memberHolds, args.lostMemberHold())::lost));
+          (all, shares) -> shares.onLoss(new LostJobHolds(handle, services.storedState, services.ages, services.held, queues, all,
+              memberHolds, args.lostMemberHold())::lost));
     }
-    parts = new Turn.Parts(handle, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, queues));
+    parts = new Turn.Parts(handle, services, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, services.held, queues));
     limitTurns = new LimitTurns(parts, waiting);
     newNodes = args.newNodeHold().isZero() || !queues.hasQueues() ? null
         : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
     HoldMetrics.publish(handle, queues, turns);
-    SchedulerServices.of(handle).loopFailures.register(LOOP);
+    services.loopFailures.register(LOOP);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
     pods = handle.usage(PodState::of);
     pods.addListener(this::charged);
@@ -144,14 +150,14 @@ final class Turns implements HeldRoom.TurnGiver {
       isReviewUrgent = true;
       forgetRivals();
     });
-    SchedulerServices.of(handle).engine.ifWatched(ResourceKind.RESOURCE_SLICES,
+    services.engine.ifWatched(ResourceKind.RESOURCE_SLICES,
         slices -> ObjectChanges.follow(slices, (before, after) -> isReviewUrgent |= after != null));
-    SchedulerServices.of(handle).engine.beforeEachCycle(this::reviewIfUrgent);
-    SchedulerServices.of(handle).held.onChange((hold, inForce) -> {
+    services.engine.beforeEachCycle(this::reviewIfUrgent);
+    services.held.onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
       } else if (hold.kind() != RoomHold.Kind.TURN && !inForce) {
-        hold.arriving().stream().filter(place -> !SchedulerServices.of(handle).room.isPlaced(place.pod()))
+        hold.arriving().stream().filter(place -> !services.room.isPlaced(place.pod()))
             .forEach(place -> obstacles.roomReleased(place.pod(), place.node()));
         clusterChanged();
       }
@@ -371,7 +377,7 @@ final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void review() {
-    SchedulerServices.of(handle).loopFailures.run(LOOP, this::reviewOnce, () -> reviewAt(reviewedAt.plus(LoopFailures.RETRY)));
+    loopFailures.run(LOOP, this::reviewOnce, () -> reviewAt(reviewedAt.plus(LoopFailures.RETRY)));
   }
 
   private void reviewOnce() {
@@ -467,7 +473,7 @@ final class Turns implements HeldRoom.TurnGiver {
     }
     Turn next = Turn.of(job, parts, List.of());
     if (next == null) {
-      List<PodInfo> endless = new SoonestRoom(handle, ends, queues, job, List.of()).endlessPodsInTheWay();
+      List<PodInfo> endless = new SoonestRoom(parts, job, List.of()).endlessPodsInTheWay();
       passOver(job, obstacles.noRoom(job).saying(TurnRefusals.passedOver(endless)));
       return true;
     }

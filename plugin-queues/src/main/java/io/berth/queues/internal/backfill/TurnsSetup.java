@@ -30,10 +30,10 @@ public final class TurnsSetup {
 
   private TurnsSetup(Handle first) {
     handle = first;
-    SchedulerServices services = SchedulerServices.of(first);
+    SchedulerServices services = SchedulerServices.of(handle);
     PodControllers.of(first); // its kinds are watched only if a factory asks for them
     services.rejectionKinds.addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
-    services.held.createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
+    services.held.createTurnGiverWith(() -> new Turns(handle, services, args, withHolds, withTurns));
     services.rules.update(rules -> rules.with(SchedulerRule.ORDERS_BY_AGE).withEqualPodsFollowingFrom(SchedulingRules.LONG_QUEUE));
   }
 

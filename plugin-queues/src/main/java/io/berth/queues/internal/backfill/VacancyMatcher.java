@@ -16,10 +16,10 @@ import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.queues.internal.limits.Remedies;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
+import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VacancyMatcher {
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final PodControllers controllers;
@@ -82,8 +83,10 @@ final class VacancyMatcher {
   }
 
   /** {@code retry} is called, in a later task, with the keys of the pending pods whose rights have changed. */
-  VacancyMatcher(Handle handle, SchedulerQueues queues, Usage<Replica> pods, ReplicaSizes sizes, Consumer<Set<String>> retry) {
+  VacancyMatcher(Handle handle, ShortcutCheck shortcutCheck, SchedulerQueues queues, Usage<Replica> pods, ReplicaSizes sizes,
+      Consumer<Set<String>> retry) {
     this.handle = handle;
+    this.shortcutCheck = shortcutCheck;
     this.queues = queues;
     this.vacancies = queues.vacancies();
     this.controllers = PodControllers.of(handle);
@@ -92,7 +95,7 @@ final class VacancyMatcher {
     retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
     vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
     vacancies.identifyWith(this::replicaUnlessSurplus);
-    SchedulerServices.of(handle).shortcutCheck.addAudit(() -> services.forEach(this::audit));
+    shortcutCheck.addAudit(() -> services.forEach(this::audit));
   }
 
   @Nullable Replica replicaUnlessSurplus(PodInfo pod) {
@@ -313,12 +316,12 @@ final class VacancyMatcher {
         boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && further.contains(place);
         Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
         if (place.state() != expected) {
-          SchedulerServices.of(handle).shortcutCheck.fail("the vacancy of pod " + place.pod().key() + " is " + place.state()
+          shortcutCheck.fail("the vacancy of pod " + place.pod().key() + " is " + place.state()
               + " instead of " + expected);
         }
       }
       if (sizes.isMiscounted(position.newest)) {
-        SchedulerServices.of(handle).shortcutCheck.fail("the sum of the pods of " + replica.service() + " is outdated");
+        shortcutCheck.fail("the sum of the pods of " + replica.service() + " is outdated");
       }
     });
   }

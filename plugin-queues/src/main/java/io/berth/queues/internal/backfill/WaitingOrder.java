@@ -7,9 +7,11 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
+import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.PoolRule;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,9 @@ final class WaitingOrder {
   private static final Set<String> WITH_EQUAL_PODS = Set.of("Job", "ReplicaSet");
 
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
+  private final PodAges ages;
+  private final Refusals refusals;
   private final BackfillQueueView queues;
   private final Duration holdAfter;
   private final Set<String> profilesWithTurns;
@@ -87,8 +93,12 @@ final class WaitingOrder {
     }
   }
 
-  WaitingOrder(Handle handle, BackfillQueueView queues, Duration holdAfter, Set<String> profilesWithTurns) {
+  WaitingOrder(Handle handle, Supplier<QueueRules> queueRules, PodAges ages, Refusals refusals, BackfillQueueView queues,
+      Duration holdAfter, Set<String> profilesWithTurns) {
     this.handle = handle;
+    this.queueRules = queueRules;
+    this.ages = ages;
+    this.refusals = refusals;
     this.queues = queues;
     this.holdAfter = holdAfter;
     this.profilesWithTurns = profilesWithTurns;
@@ -114,7 +124,7 @@ final class WaitingOrder {
 
   private Lane laneOf(PodInfo pod) {
     return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), isElastic(pod), NodeNeeds.of(pod), queues.boundsOf(pod),
-        SchedulerServices.of(handle).queueRules.get().nodePoolOf(pod));
+        queueRules.get().nodePoolOf(pod));
   }
 
   boolean isElastic(PodInfo pod) {
@@ -135,7 +145,7 @@ final class WaitingOrder {
 
   /** Returns when the pod has waited long enough for a turn, or {@link Instant#MAX}. */
   Instant dueAt(PodInfo pod) {
-    return mayGetTurn(pod) ? SchedulerServices.of(handle).ages.since(pod).plus(holdAfter) : Instant.MAX;
+    return mayGetTurn(pod) ? ages.since(pod).plus(holdAfter) : Instant.MAX;
   }
 
   /**
@@ -179,7 +189,7 @@ final class WaitingOrder {
     for (PodInfo pod : List.copyOf(changed.values())) {
       remove(pod);
       if (!queues.isPlaceholder(pod)) {
-        var waiter = new Waiter(pod, laneOf(pod), SchedulerServices.of(handle).ages.since(pod));
+        var waiter = new Waiter(pod, laneOf(pod), ages.since(pod));
         byUid.put(pod.uid(), waiter);
         lines.computeIfAbsent(waiter.lane.queue, queue -> new TreeSet<>(IN_LINE)).add(waiter);
         if (mayGetTurn(pod)) {
@@ -204,8 +214,8 @@ final class WaitingOrder {
         enterLane(waiter);
       }
       if (pause.hasChanged
-          && pause.reason.refusal().hasSameCause(SchedulerServices.of(handle).refusals.answer(waiter.pod, Remedy.BACKFILL))) {
-        SchedulerServices.of(handle).refusals.withdraw(waiter.pod, Remedy.BACKFILL);
+          && pause.reason.refusal().hasSameCause(refusals.answer(waiter.pod, Remedy.BACKFILL))) {
+        refusals.withdraw(waiter.pod, Remedy.BACKFILL);
       }
     }
   }
@@ -286,7 +296,7 @@ final class WaitingOrder {
     job.pods().stream().flatMap(pod -> Stream.ofNullable(byUid.get(pod.uid())))
         .forEach(
             waiter -> pause(waiter, reason.forLane() ? waiter.lane : kin(waiter.pod), new Pause(reason, earliestEnd, endOfPause(waiter))));
-    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, reason.refusal()));
+    job.pods().forEach(pod -> refusals.record(pod, Remedy.BACKFILL, reason.refusal()));
   }
 
   private Instant endOfPause(Waiter waiter) {

@@ -22,8 +22,12 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.ports.EngineView;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.EnginePlanning;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -67,6 +71,10 @@ public final class EmptyCluster {
       TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.NO_PLANS);
 
   private final Handle handle;
+  private final EngineView engine;
+  private final Supplier<QueueRules> queueRules;
+  private final RejectionKinds rejectionKinds;
+  private final RoomControl room;
   private final ShortcutCheck check;
   private final Map<Question, Verdict> answers = new HashMap<>();
   /** By the identity of a gang's core, which each of its members asks about. */
@@ -81,7 +89,12 @@ public final class EmptyCluster {
 
   private EmptyCluster(Handle handle) {
     this.handle = handle;
-    this.check = SchedulerServices.of(handle).shortcutCheck;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.engine = services.engine;
+    this.queueRules = services.queueRules;
+    this.rejectionKinds = services.rejectionKinds;
+    this.room = services.room;
+    this.check = services.shortcutCheck;
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), EmptyCluster::filteredFields,
         eachVersion(node -> nodeChanged(node.getMetadata().getName())));
     handle.usage(pod -> !pod.nodeName().isEmpty() && comesBack(pod) ? pod.nodeName() : null).addListener((before, after) -> {
@@ -98,7 +111,7 @@ public final class EmptyCluster {
     });
     follow(ResourceKind.of(PersistentVolume.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
     follow(ResourceKind.of(StorageClass.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
-    SchedulerServices.of(handle).engine.ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
+    services.engine.ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
       claims = informer;
       ObjectChanges.follow(informer, NodeNeeds::isAllocated, eachVersion(this::allocationChanged));
     });
@@ -152,7 +165,7 @@ public final class EmptyCluster {
   }
 
   private <T extends HasMetadata> void follow(ResourceKind<T> kind, Consumer<T> onChange) {
-    SchedulerServices.of(handle).engine.ifWatched(kind, informer -> ObjectChanges.follow(informer, eachVersion(onChange)));
+    engine.ifWatched(kind, informer -> ObjectChanges.follow(informer, eachVersion(onChange)));
   }
 
   private static <T> ObjectChanges<T> eachVersion(Consumer<T> callback) {
@@ -178,7 +191,7 @@ public final class EmptyCluster {
   }
 
   public PodNeeds needsOf(PodInfo pod) {
-    return PodNeeds.of(pod, SchedulerServices.of(handle).queueRules.get().nodePoolOf(pod), claims);
+    return PodNeeds.of(pod, queueRules.get().nodePoolOf(pod), claims);
   }
 
   /** Returns whether the job of a pending pod is known to be hopeless. */
@@ -360,7 +373,7 @@ public final class EmptyCluster {
     Collection<Status> statuses = EMPTY.trial(handle, trial -> trial
         .fits(PodInfo.of(copy, handle.effectiveRequests()), trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).values());
     return statuses.stream().allMatch(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE)
-        && statuses.stream().map(SchedulerServices.of(handle).rejectionKinds::kindOf).anyMatch(RejectionKind.POD_AFFINITY::equals);
+        && statuses.stream().map(rejectionKinds::kindOf).anyMatch(RejectionKind.POD_AFFINITY::equals);
   }
 
   /** Returns the cordoned nodes on which a pending pod would fit as they are, without that cordon. This answer is not kept. */
@@ -379,11 +392,12 @@ public final class EmptyCluster {
 
   /** A pod that is reserved has a node, although its object may not show it. */
   private boolean canTry(PodInfo pod) {
-    return EnginePlanning.canBeginTrial(handle) && !SchedulerServices.of(handle).room.isPlaced(pod);
+    return EnginePlanning.canBeginTrial(handle) && !room.isPlaced(pod);
   }
 
   private <T> T inTrial(Function<EmptyTrial, T> question) {
-    return EMPTY.chargedTo(count -> steps += count).trial(handle, trial -> question.apply(new EmptyTrial(handle, trial, this::stays)));
+    return EMPTY.chargedTo(count -> steps += count)
+        .trial(handle, trial -> question.apply(new EmptyTrial(handle, rejectionKinds, trial, this::stays)));
   }
 
   /** Asks questions, and reports the counted steps of their trials. */

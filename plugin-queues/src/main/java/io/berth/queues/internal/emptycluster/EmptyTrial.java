@@ -10,7 +10,6 @@ import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.objects.internal.nodes.NodeStates;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -49,11 +48,11 @@ final class EmptyTrial {
 
   private record Places(int count, List<NodeInfo> nodes) {}
 
-  EmptyTrial(Handle handle, Trial trial, Predicate<PodInfo> stays) {
+  EmptyTrial(Handle handle, RejectionKinds kinds, Trial trial, Predicate<PodInfo> stays) {
     this.stays = stays;
     this.handle = handle;
     this.trial = trial;
-    kinds = SchedulerServices.of(handle).rejectionKinds;
+    this.kinds = kinds;
     nodes = trial.snapshot().nodes();
   }
 

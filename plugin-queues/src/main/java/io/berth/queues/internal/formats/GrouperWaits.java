@@ -3,7 +3,6 @@ package io.berth.queues.internal.formats;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,10 +30,10 @@ public final class GrouperWaits {
   private record Wakeup(String groupKey, Instant time) {}
 
   /** Creates the waits of one plugin. The callback gets the group key of pods whose wait has ended. */
-  public GrouperWaits(Handle handle, Consumer<String> onEnd) {
+  public GrouperWaits(Handle handle, PendingPluginTimers pendingTimers, Consumer<String> onEnd) {
     this.handle = handle;
     this.onEnd = onEnd;
-    pendingTimers = SchedulerServices.of(handle).pendingTimers;
+    this.pendingTimers = pendingTimers;
   }
 
   /** Returns whether the pod still waits. If so, its group key is reported when the wait ends. */

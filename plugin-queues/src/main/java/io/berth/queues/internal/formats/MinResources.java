@@ -22,6 +22,8 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.queues.internal.accounting.Batch;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.math.BigDecimal;
@@ -40,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +68,8 @@ public final class MinResources {
   private static final Duration KEPT_FOR = Duration.ofMinutes(5);
 
   private final Handle handle;
+  private final RoomPrecedence precedence;
+  private final Supplier<QueueRules> queueRules;
   /** By the name of a source, the function that returns the key of a pod's group. */
   private final Map<String, Function<PodInfo, @Nullable String>> sources = new TreeMap<>();
   /** The argument {@link #AUTOSCALED} of the sources that were given it. */
@@ -96,6 +101,9 @@ public final class MinResources {
 
   private MinResources(Handle handle) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.precedence = services.precedence;
+    this.queueRules = services.queueRules;
     changed = new Batch(handle, Duration.ZERO, groups -> groups.forEach(this::update));
   }
 
@@ -295,7 +303,7 @@ public final class MinResources {
   /** Returns free room by node for the part of {@code minResources} that is to come, in a trial that has placed the existing pods. */
   public Map<String, Resources> roomFor(List<PodInfo> existing, Resources toCome, Snapshot snapshot, Set<String> preferredNodes) {
     Resources needed = existing.stream().map(pod -> pod.resources().onNode()).reduce(toCome, Resources::plus);
-    return new UsableNodes(handle, snapshot, existing, needed).take(toCome, preferredNodes);
+    return new UsableNodes(handle, precedence, queueRules, snapshot, existing, needed).take(toCome, preferredNodes);
   }
 
   /** Rejects the first pod of a group for which its {@link UsableNodes} lack room. Resources that devices provide are not compared. */
@@ -311,7 +319,7 @@ public final class MinResources {
     Resources own = !start.toCome.isEmpty() ? books().pending(group)
         : core.stream().map(member -> member.resources().onNode()).reduce(Resources.EMPTY, Resources::plus);
     Resources needed = own.plus(start.toCome);
-    var nodes = new UsableNodes(handle, snapshot, Stream.concat(Stream.of(pod), core.stream()).toList(), needed);
+    var nodes = new UsableNodes(handle, precedence, queueRules, snapshot, Stream.concat(Stream.of(pod), core.stream()).toList(), needed);
     Resources kept = keptOn(nodes, start, snapshot);
     for (ResourceName name : start.toCome.plus(kept).names()) {
       BigInteger free = needed.get(name) == 0 || isDevice(name, deviceClasses) ? null : nodes.free(name);
@@ -321,7 +329,7 @@ public final class MinResources {
           return PreFilterDecision.SKIP;
         }
         retryAfterRelease(pod, start);
-        SchedulerServices.of(handle).precedence.jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
+        precedence.jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
         String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? " for its minResources" : "");
         String beside = kept.get(name) > 0 ? " beside " + format(name, kept.getExact(name)) + " kept for groups that have started" : "";
         String left = format(name, free.subtract(kept.getExact(name)).max(BigInteger.ZERO));
@@ -348,7 +356,7 @@ public final class MinResources {
   private boolean competes(String group, UsableNodes nodes, Snapshot snapshot) {
     Set<String> names = nodes.list().stream().map(NodeInfo::name).collect(Collectors.toSet());
     List<PodInfo> members = books().charges(group).stream().map(Charge::pod).toList();
-    var usable = new UsableNodes(handle, snapshot, members, minimums.getOrDefault(group, Resources.EMPTY));
+    var usable = new UsableNodes(handle, precedence, queueRules, snapshot, members, minimums.getOrDefault(group, Resources.EMPTY));
     return usable.list().stream().map(NodeInfo::name).anyMatch(names::contains);
   }
 

@@ -8,8 +8,8 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.resource.ResourcesBuilder;
 import io.berth.queues.internal.accounting.NodeNeeds;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PoolRule;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomPrecedence;
 import java.math.BigInteger;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -34,10 +35,11 @@ final class UsableNodes {
   private final List<NodeInfo> nodes;
 
   /** Chooses the nodes for a group with these existing pods. */
-  UsableNodes(Handle handle, Snapshot snapshot, List<PodInfo> pods, Resources needed) {
-    precedence = SchedulerServices.of(handle).precedence;
+  UsableNodes(Handle handle, RoomPrecedence precedence, Supplier<QueueRules> queueRules, Snapshot snapshot, List<PodInfo> pods,
+      Resources needed) {
+    this.precedence = precedence;
     first = pods.get(0);
-    PoolRule pool = SchedulerServices.of(handle).queueRules.get().nodePoolOf(first);
+    PoolRule pool = queueRules.get().nodePoolOf(first);
     List<NodeNeeds> needs = pods.stream().map(NodeNeeds::of).distinct().toList();
     Predicate<NodeInfo> admits = node -> needs.stream().anyMatch(each -> each.areAllowedOn(node));
     List<NodeInfo> ready = snapshot.nodes().stream()

@@ -13,8 +13,8 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
+import io.berth.services.internal.ports.PodAges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,6 +46,7 @@ public final class BlockedByLimits implements QueueListener {
   private static final int MOST_CHANGED_GANGS = 1000;
 
   private final Handle handle;
+  private final PodAges ages;
   private final QueueAccounting accounting;
   private final PlannedUsage planned;
   private final Gangs gangs;
@@ -64,12 +65,13 @@ public final class BlockedByLimits implements QueueListener {
   private boolean rationPerLeaf;
   private Runnable onBlockedByAncestor = () -> {};
 
-  BlockedByLimits(Handle handle, SchedulerQueues all, Gangs gangs) {
+  BlockedByLimits(Handle handle, PodAges ages, SchedulerQueues all, Gangs gangs) {
     this.gangs = gangs;
     this.wakeOrder = Comparator.comparingInt((Blocked blocked) -> all.priority(blocked.pod())).reversed()
         .thenComparing(BlockedIndex.LONGEST_WAITING_FIRST);
     this.planned = all.planned();
     this.handle = handle;
+    this.ages = ages;
     this.accounting = all.accounting();
     all.lost().onNoteChange(this::retryAll);
     retried = new Batch(handle, Duration.ZERO,
@@ -140,7 +142,7 @@ public final class BlockedByLimits implements QueueListener {
   }
 
   private Blocked line(PodInfo pod, QueuePod counted, Block block) {
-    return index.put(pod, SchedulerServices.of(handle).ages.sinceIfInherited(pod), block, block.isOverBound()
+    return index.put(pod, ages.sinceIfInherited(pod), block, block.isOverBound()
         ? gangs.inputsOfBlock(pod, counted) : null);
   }
 

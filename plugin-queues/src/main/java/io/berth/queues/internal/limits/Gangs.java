@@ -17,7 +17,6 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomPrecedence;
@@ -75,13 +74,13 @@ public final class Gangs {
    */
   private record Answer(Object core, Set<String> chosen, boolean mayPreferSpares, @Nullable Block block, QueueAmounts demand) {}
 
-  Gangs(Handle handle, SchedulerQueues queues, LimitPreemption preemption) {
+  Gangs(Handle handle, HeldRoom held, RoomPrecedence precedence, SchedulerQueues queues, LimitPreemption preemption) {
     this.preemption = preemption;
     this.handle = handle;
     this.queues = queues;
     minResources = MinResources.of(handle);
-    held = SchedulerServices.of(handle).held;
-    precedence = SchedulerServices.of(handle).precedence;
+    this.held = held;
+    this.precedence = precedence;
     shortcuts = held.shortcutCheck();
   }
 

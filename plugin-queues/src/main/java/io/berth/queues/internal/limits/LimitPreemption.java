@@ -33,6 +33,10 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.room.AwaitedEvents;
+import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -59,6 +63,10 @@ import java.util.stream.Stream;
 public final class LimitPreemption implements QueueListener {
   private final SchedulerQueues queues;
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
+  private final RejectionKinds rejectionKinds;
+  private final AwaitedEvents awaitedEvents;
+  private final RoomControl room;
   private final Remedies remedies;
   private final Batch newlyHeld;
   private final Ticker ticker;
@@ -75,13 +83,17 @@ public final class LimitPreemption implements QueueListener {
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
 
-  LimitPreemption(Handle handle, SchedulerQueues queues, Remedies remedies) {
+  LimitPreemption(Handle handle, SchedulerServices services, SchedulerQueues queues, Remedies remedies) {
     this.queues = queues;
     this.handle = handle;
+    this.shortcutCheck = services.shortcutCheck;
+    this.rejectionKinds = services.rejectionKinds;
+    this.awaitedEvents = services.awaitedEvents;
+    this.room = services.room;
     this.remedies = remedies;
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
-    ticker = new Ticker(handle, "limit_preemption", this::searchAgain);
-    SchedulerServices.of(handle).held.onGivenUp(hold -> changed());
+    ticker = new Ticker(handle, services.loopFailures, "limit_preemption", this::searchAgain);
+    services.held.onGivenUp(hold -> changed());
   }
 
   /** No filter of the queues rejects a gang that lacks only the alternatives above its ceilings. */
@@ -212,18 +224,18 @@ public final class LimitPreemption implements QueueListener {
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     Optional<Refusal> ofEqualJob = refused.get(shape);
     if (ofEqualJob != null && ofEqualJob.isEmpty()) {
-      SchedulerServices.of(handle).shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
+      shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
       return;
     }
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
-      var refusers = new RefusingPlugins(handle);
+      var refusers = new RefusingPlugins(handle, rejectionKinds, awaitedEvents);
       refusers.addRules(rules);
       refusers.retryAtTheirEvents(job.pods());
       return;
     }
     remedies.searchBegins(pod);
     if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.orElseThrow())) {
-      SchedulerServices.of(handle).shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
+      shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
       remedies.waitAtLimit(pod, ofEqualJob.orElseThrow());
       return;
     }
@@ -296,7 +308,7 @@ public final class LimitPreemption implements QueueListener {
     if (!hasMissedChange && search(job, pod, steps,
         found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess(),
         objection -> {})) {
-      SchedulerServices.of(handle).shortcutCheck.fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
+      shortcutCheck.fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }
 
@@ -322,7 +334,7 @@ public final class LimitPreemption implements QueueListener {
       if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), view.without(queues.ended().all()), leaving -> {}).isSuccess()) {
         break;
       }
-      SchedulerServices.of(handle).room.revoke(lower, "pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
+      room.revoke(lower, "pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
     }
     return true;
   }

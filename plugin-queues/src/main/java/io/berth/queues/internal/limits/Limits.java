@@ -11,13 +11,15 @@ public record Limits(Gangs gangs, BlockedByLimits blocked, NodeDemand nodeDemand
   public static Limits of(Handle handle) {
     SchedulerQueues queues = SchedulerQueues.of(handle);
     return handle.shared(Limits.class, () -> {
-      var remedies = new Remedies(handle, queues);
-      var preemption = new LimitPreemption(handle, queues, remedies);
-      var gangs = new Gangs(handle, queues, preemption);
-      var limits = new Limits(gangs, new BlockedByLimits(handle, queues, gangs), new NodeDemand(handle, queues),
-          new PreemptionDelays(handle, queues, remedies), preemption, remedies);
+      SchedulerServices services = SchedulerServices.of(handle);
+      var remedies = new Remedies(handle, services, queues);
+      var preemption = new LimitPreemption(handle, services, queues, remedies);
+      var gangs = new Gangs(handle, services.held, services.precedence, queues, preemption);
+      var limits = new Limits(gangs, new BlockedByLimits(handle, services.ages, queues, gangs),
+          new NodeDemand(handle, services.ages, queues),
+          new PreemptionDelays(handle, services.deviceRules, queues, remedies), preemption, remedies);
       List.of(limits.blocked, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
-      SchedulerServices.of(handle).queueRules.provide(new TenantQueueRules(queues, remedies, preemption));
+      services.queueRules.provide(new TenantQueueRules(queues, remedies, preemption));
       return limits;
     });
   }

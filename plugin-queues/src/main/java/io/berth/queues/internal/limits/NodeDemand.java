@@ -18,7 +18,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.PodAges;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,6 +64,7 @@ public final class NodeDemand implements QueueListener {
       .thenComparing(job -> job.created).thenComparingLong(job -> job.sequence);
 
   private final Handle handle;
+  private final PodAges ages;
   private final SchedulerQueues queues;
   private final Batch changedScopes;
   private final Map<String, Job> byKey = new LinkedHashMap<>();
@@ -118,8 +119,9 @@ public final class NodeDemand implements QueueListener {
     }
   }
 
-  NodeDemand(Handle handle, SchedulerQueues queues) {
+  NodeDemand(Handle handle, PodAges ages, SchedulerQueues queues) {
     this.handle = handle;
+    this.ages = ages;
     this.queues = queues;
     this.changedScopes = new Batch(handle, REVIEW_DELAY, this::review);
   }
@@ -191,7 +193,7 @@ public final class NodeDemand implements QueueListener {
       List.copyOf(known.pods.keySet()).forEach(this::remove);
     }
     Instant created =
-        Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(SchedulerServices.of(handle).ages::since).toList());
+        Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(ages::since).toList());
     var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
     job.turnStart = handle.timers().now();
     byKey.put(key, job);

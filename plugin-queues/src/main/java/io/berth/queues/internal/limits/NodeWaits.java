@@ -24,7 +24,6 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.victims.EvictionHarm;
@@ -68,10 +67,10 @@ public final class NodeWaits {
   private Duration provisionTime = Duration.ZERO;
   private @Nullable NodeDemand demand;
 
-  NodeWaits(Handle handle, SchedulerQueues queues) {
+  NodeWaits(Handle handle, WaitAllowance allowance, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.allowance = SchedulerServices.of(handle).waitAllowance;
+    this.allowance = allowance;
     this.podGroups = handle.lister(KaiPodGroup.KIND);
   }
 

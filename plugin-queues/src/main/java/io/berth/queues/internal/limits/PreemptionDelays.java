@@ -12,13 +12,14 @@ import io.berth.queues.internal.formats.GroupObjects;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.PodJob;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +33,16 @@ public final class PreemptionDelays {
   private static final Duration OLDER_JOB_RECHECK = Duration.ofMinutes(1);
 
   private final Handle handle;
+  private final Supplier<DeviceRules> deviceRules;
   private final SchedulerQueues queues;
   private final Lister<KaiPodGroup> podGroups;
   private final Remedies remedies;
   private final LeavingMembers leavingMembers;
 
-  PreemptionDelays(Handle handle, SchedulerQueues queues, Remedies remedies) {
+  PreemptionDelays(Handle handle, Supplier<DeviceRules> deviceRules, SchedulerQueues queues, Remedies remedies) {
     this.remedies = remedies;
     this.handle = handle;
+    this.deviceRules = deviceRules;
     this.queues = queues;
     this.podGroups = handle.lister(KaiPodGroup.KIND);
     this.leavingMembers = new LeavingMembers(handle, queues, remedies);
@@ -62,7 +65,7 @@ public final class PreemptionDelays {
   }
 
   private boolean isSizedByClaims(PodInfo pod) {
-    return SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
+    return deviceRules.get().isJobSizedByNode(pod);
   }
 
   private PreemptionEligibility mayPreemptForItsGang(PodInfo pod) {

@@ -43,10 +43,12 @@ import org.jspecify.annotations.Nullable;
 /** Offers the lower priorities of a job's own queue to the {@link VictimSearch}, for {@code DefaultPreemption} and at a limit. */
 public final class QueuePreemption implements QueueSearch {
   private final Handle handle;
+  private final SchedulerServices services;
   private final SchedulerQueues queues;
 
-  QueuePreemption(Handle handle, SchedulerQueues queues) {
+  QueuePreemption(Handle handle, SchedulerServices services, SchedulerQueues queues) {
     this.handle = handle;
+    this.services = services;
     this.queues = queues;
   }
 
@@ -75,7 +77,7 @@ public final class QueuePreemption implements QueueSearch {
     queues.ranks().lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
     var trials =
-        new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), new RefusingPlugins(handle), steps);
+        new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), newRefusers(), steps);
     return search(inventory, job, possibleVictims(member, horizon, handle, trials.refusers(), steps), trials, steps);
   }
 
@@ -95,14 +97,15 @@ public final class QueuePreemption implements QueueSearch {
   public Optional<QueueSearch.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueSearch.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
-    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, new RefusingPlugins(handle), steps),
+    return search(inventory, WaitingJob.ofPod(pod), possible,
+        new CycleTrials(handle, pod, dryRuns, newRefusers(), steps),
         steps)
         .map(choice -> new QueueSearch.Found(choice.placed(), choice.victims(), List.of()));
   }
 
   @Override
   public void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {
-    var refusers = new RefusingPlugins(handle);
+    var refusers = newRefusers();
     rejections.forEach(refusers::addFilter);
     retryAtEventsOf(refusers, List.of(pod));
   }
@@ -132,14 +135,14 @@ public final class QueuePreemption implements QueueSearch {
     StepBudget steps = StepBudget.ofTask(queues);
     var job = WaitingJob.ofGang(gang, members, core);
     if (job.isHopeless(handle, steps)) {
-      retryAtEventsOf(new RefusingPlugins(handle), members);
+      retryAtEventsOf(newRefusers(), members);
       return Optional.empty();
     }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
-    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new RefusingPlugins(handle), steps);
+    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, newRefusers(), steps);
     Optional<Choice> found = search(inventory, job, possible, trials, steps);
     if (found.isEmpty()) {
-      SchedulerServices.of(handle).retries.retryAfterFirmHolds(job.head());
+      services.retries.retryAfterFirmHolds(job.head());
     }
     return found.map(choice -> {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
@@ -155,18 +158,22 @@ public final class QueuePreemption implements QueueSearch {
 
   private Inventory newInventory(PodInfo member, Snapshot snapshot, @Nullable DisruptionBudgets budgets, StepBudget steps) {
     Handle profile = requireNonNullElse(queues.profileOf(member), handle);
-    return new Inventory(profile, snapshot, budgets, DisruptionBudgets.Purpose.PREEMPTION, steps);
+    return new Inventory(profile, services, snapshot, budgets, DisruptionBudgets.Purpose.PREEMPTION, steps);
   }
 
   private Optional<Choice> search(Inventory inventory, WaitingJob job, List<PodInfo> possible, Trials trials, StepBudget steps) {
     VictimSearch.Result result = VictimSearch.find(inventory, job, inventory.unitsWithin(possible), VictimRule.PREEMPTION, trials, steps);
     if (result.gaveUp() && !handle.planning().isInTrial()) {
       queues.publisher().searchGaveUp(EvictionCause.PREEMPTION);
-      job.pods().forEach(member -> SchedulerServices.of(handle).refusals.record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
+      job.pods().forEach(member -> services.refusals.record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
     }
     if (result.choice() == null) {
       retryAtEventsOf(trials.refusers(), job.pods());
     }
     return Optional.ofNullable(result.choice());
+  }
+
+  private RefusingPlugins newRefusers() {
+    return new RefusingPlugins(handle, services.rejectionKinds, services.awaitedEvents);
   }
 }

@@ -38,9 +38,14 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -73,6 +78,11 @@ public final class Remedies implements QueueListener {
   private static final Duration SOON = Duration.ofMinutes(15);
 
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
+  private final RejectionKinds rejectionKinds;
+  private final AwaitedEvents awaitedEvents;
+  private final ProtectionEnds protectionEnds;
+  private final PodAges ages;
   private final SchedulerQueues queues;
   private final Batch checks;
   private final Refusals refusals;
@@ -119,14 +129,19 @@ public final class Remedies implements QueueListener {
     @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims, StepBudget steps);
   }
 
-  Remedies(Handle handle, SchedulerQueues queues) {
+  Remedies(Handle handle, SchedulerServices services, SchedulerQueues queues) {
     this.handle = handle;
+    this.shortcutCheck = services.shortcutCheck;
+    this.rejectionKinds = services.rejectionKinds;
+    this.awaitedEvents = services.awaitedEvents;
+    this.protectionEnds = services.protectionEnds;
+    this.ages = services.ages;
     this.queues = queues;
-    this.refusals = SchedulerServices.of(handle).refusals;
-    preemption = new QueuePreemption(handle, queues);
-    nodeWaits = new NodeWaits(handle, queues);
+    this.refusals = services.refusals;
+    preemption = new QueuePreemption(handle, services, queues);
+    nodeWaits = new NodeWaits(handle, services.waitAllowance, queues);
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
-    SchedulerServices.of(handle).engine.beforeEachCycle(answersOfCycle::clear);
+    services.engine.beforeEachCycle(answersOfCycle::clear);
     queues.ended().onRelease(this::checkAllAgain);
   }
 
@@ -338,7 +353,7 @@ public final class Remedies implements QueueListener {
             List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle), nodeWaits.mayWait(pod),
                 nodeWaits.endOfProvisioning(pod)),
             shapeAndAge -> Optional.ofNullable(objectionToPreemption(job, pod, steps))).orElse(null);
-    SchedulerServices.of(handle).shortcutCheck.expectSame("that nothing objects to the preemption of an equal pod", objection == null,
+    shortcutCheck.expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
     if (objection == null) {
       cleared.add(key);
@@ -426,7 +441,8 @@ public final class Remedies implements QueueListener {
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
     ToIntFunction<Instant> possible =
-        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new RefusingPlugins(handle), steps).size();
+        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new RefusingPlugins(handle, rejectionKinds, awaitedEvents),
+            steps).size();
     return CheaperVictims.of(member, queues, handle)
         .filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }
@@ -471,7 +487,7 @@ public final class Remedies implements QueueListener {
     if (known == null || Refusal.DECIDING_FIRST.compare(refusal, known) < 0) {
       membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
     }
-    SchedulerServices.of(handle).protectionEnds.reportProtection(time);
+    protectionEnds.reportProtection(time);
     startOverAt(time, pod);
   }
 
@@ -494,7 +510,7 @@ public final class Remedies implements QueueListener {
   List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
     Gangs gangs = Limits.of(handle).gangs();
     Comparator<PodInfo> order =
-        Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(SchedulerServices.of(handle).ages::sinceIfInherited);
+        Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(ages::sinceIfInherited);
     Map<String, QuotaStanding> inTurn =
         gangs.standingsInTurn(jobs.stream().filter(pod -> queues.counted(pod) != null).sorted(order).toList());
     return QuotaStanding.ownersFirst(jobs, pod -> queues.counted(pod) == null ? QuotaStanding.WITHOUT_QUEUE : gangs.standingOf(pod))
@@ -521,7 +537,7 @@ public final class Remedies implements QueueListener {
     refusals.ask(first, Remedy.PREEMPTION_CHECK);
     checkLater(first); // holds that room, so that no other job counts on it
     leavingSoon(handle)
-        .forEach(pod -> SchedulerServices.of(handle).protectionEnds.reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
+        .forEach(pod -> protectionEnds.reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
     return "room for it is already coming free";
   }
 

@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.waiting.Refusal;
@@ -43,6 +43,7 @@ public final class EvictionOutlook {
   private static final Duration ALLOWANCE = Duration.ofSeconds(8);
 
   private final Handle handle;
+  private final EngineView engine;
   private final Function<PodInfo, Optional<Searches>> searchesOf;
   private final Map<Question, Answer> answers = new HashMap<>();
   private Instant paidAt = Instant.EPOCH;
@@ -72,8 +73,9 @@ public final class EvictionOutlook {
 
   private record Answer(UnaryOperator<Refusal> correction, Instant expiry) {}
 
-  EvictionOutlook(Handle handle, Function<PodInfo, Optional<Searches>> searchesOf) {
+  EvictionOutlook(Handle handle, EngineView engine, Function<PodInfo, Optional<Searches>> searchesOf) {
     this.handle = handle;
+    this.engine = engine;
     this.searchesOf = searchesOf;
   }
 
@@ -102,7 +104,7 @@ public final class EvictionOutlook {
 
   private String jobOf(PodInfo pod) {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
-    return gang != null ? gang.root().name() : requireNonNullElse(SchedulerServices.of(handle).engine.leaderOf(pod), pod).uid();
+    return gang != null ? gang.root().name() : requireNonNullElse(engine.leaderOf(pod), pod).uid();
   }
 
   private static boolean blamesRule(Refusal refusal) {

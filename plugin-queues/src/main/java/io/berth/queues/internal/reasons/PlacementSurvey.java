@@ -29,8 +29,11 @@ import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.ports.DeviceRules;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
 import io.berth.services.internal.waiting.Refusals;
@@ -53,6 +56,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +83,10 @@ public final class PlacementSurvey implements Refusals.Survey {
       Set.of(RejectionKind.NODE_SELECTION, RejectionKind.CLOSED_NODE, RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN);
 
   private final Handle handle;
+  private final ShortcutCheck shortcutCheck;
+  private final EngineView engine;
+  private final Supplier<DeviceRules> deviceRules;
+  private final RoomPrecedence precedence;
   private final EmptyCluster emptyCluster;
   private final Refusals refusals;
   private final RejectionKinds kinds;
@@ -105,11 +113,16 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private PlacementSurvey(Handle handle) {
     this.handle = handle;
-    kinds = SchedulerServices.of(handle).rejectionKinds;
-    refusals = SchedulerServices.of(handle).refusals;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.shortcutCheck = services.shortcutCheck;
+    this.engine = services.engine;
+    this.deviceRules = services.deviceRules;
+    this.precedence = services.precedence;
+    kinds = services.rejectionKinds;
+    refusals = services.refusals;
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
-    amounts = new NodeAmounts(null, emptyCluster, SchedulerServices.of(handle).shortcutCheck);
+    amounts = new NodeAmounts(null, emptyCluster, services.shortcutCheck);
     var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
@@ -117,7 +130,7 @@ public final class PlacementSurvey implements Refusals.Survey {
         review.addAll();
       }
     });
-    SchedulerServices.of(handle).held.onChange(this::holdChanged);
+    services.held.onChange(this::holdChanged);
   }
 
   /** Has the waits of the profile's pods explained, and returns the survey of its scheduler. */
@@ -130,10 +143,10 @@ public final class PlacementSurvey implements Refusals.Survey {
       Function<PodInfo, @Nullable Block> lastingBlocks, Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
     if (queues == null) {
       queues = all;
-      amounts = new NodeAmounts(all, emptyCluster, SchedulerServices.of(handle).shortcutCheck);
+      amounts = new NodeAmounts(all, emptyCluster, shortcutCheck);
       blockInQueue = blocks;
       blockForEver = lastingBlocks;
-      outlook = new EvictionOutlook(handle, searches);
+      outlook = new EvictionOutlook(handle, engine, searches);
     }
   }
 
@@ -269,7 +282,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       return PlacementRefusals.unmetAffinity(pod);
     }
     if (others.isEmpty() && queues != null && queues.usesQueues(pod)
-        && SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod)) {
+        && deviceRules.get().isJobSizedByNode(pod)) {
       return PreemptionRefusals.SIZED_BY_CLAIMS;
     }
     Finding finding = find(pod, snapshot);
@@ -322,7 +335,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
         unused -> isMetNeitherByGangNorByCluster(pod, gang));
     if (snapshot.nodes().size() < LARGE_CLUSTER) { // a larger one keeps the answer for a second on purpose
-      SchedulerServices.of(handle).shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet,
+      shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet,
           () -> isMetNeitherByGangNorByCluster(pod, gang));
     }
     return isUnmet;
@@ -423,7 +436,6 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   private Optional<Refusal> holdOn(String node, PodInfo pod) {
-    RoomPrecedence precedence = SchedulerServices.of(handle).precedence;
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
     return precedence.requestsOn(node, pod, false).stream().findFirst()

@@ -44,6 +44,7 @@ public final class Backlog implements Remedies.Reclaiming {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Handle handle;
+  private final SchedulerServices services;
   private final Supplier<SchedulingRules> rules;
   private final Refusals refusals;
   private final StandingRefusals standing;
@@ -73,12 +74,13 @@ public final class Backlog implements Remedies.Reclaiming {
     }
   }
 
-  Backlog(SharedFairShare shared, SchedulerQueues queues, Handle handle) {
+  Backlog(SharedFairShare shared, SchedulerQueues queues, Handle handle, SchedulerServices services) {
     this.shared = shared;
     this.queues = queues;
     this.handle = handle;
-    this.rules = SchedulerServices.of(handle).rules;
-    this.refusals = SchedulerServices.of(handle).refusals;
+    this.services = services;
+    this.rules = services.rules;
+    this.refusals = services.refusals;
     this.standing = new StandingRefusals(shared);
     refusals.renewFiguresWith((pod, answer) -> isLong() ? standing.withLatestFigures(pod, answer) : answer);
   }
@@ -121,7 +123,7 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean mayAwaitRoom = !queues.ended().all().isEmpty() || (!queues.savesWork() && !queues.planned().leaving().isEmpty());
     boolean hasNode = pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty();
     return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical()
-        || SchedulerServices.of(handle).rejectionKinds.hasOtherRemedies(pod)
+        || services.rejectionKinds.hasOtherRemedies(pod)
         || PodControllers.of(handle).isSurge(pod);
   }
 
@@ -186,7 +188,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** A round serves all pods, so their periodic retries share one. Otherwise the work would grow with the square of the waiting pods. */
   private void requestRoundFor(PodInfo pod) {
-    boolean isAnswered = SchedulerServices.of(handle).engine.isPeriodicRetry(pod) && !hasYetToRefuse(pod);
+    boolean isAnswered = services.engine.isPeriodicRetry(pod) && !hasYetToRefuse(pod);
     if (!isAnswered || !handle.timers().now().isBefore(servedAt.plus(BETWEEN_PERIODIC_ROUNDS))) {
       shared.ticker.request();
     }
@@ -201,7 +203,7 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   private Entry entry(PodInfo pod) {
-    return byUid.computeIfAbsent(pod.uid(), uid -> new Entry(pod, SchedulerServices.of(handle).ages.sinceIfInherited(pod)));
+    return byUid.computeIfAbsent(pod.uid(), uid -> new Entry(pod, services.ages.sinceIfInherited(pod)));
   }
 
   void serve() {
@@ -234,7 +236,7 @@ public final class Backlog implements Remedies.Reclaiming {
    */
   private boolean runRound() {
     List<Entry> open = withoutStandingRefusals();
-    List<Entry> first = withGangs(open.stream().filter(entry -> SchedulerServices.of(handle).engine.leaderOf(entry.pod) == null).toList());
+    List<Entry> first = withGangs(open.stream().filter(entry -> services.engine.leaderOf(entry.pod) == null).toList());
     if (first.size() == byUid.size()) {
       return shared.runRound(jobsOf(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
     }
@@ -269,7 +271,7 @@ public final class Backlog implements Remedies.Reclaiming {
       }
     }
     if (!standing.awaitsRelease()) {
-      SchedulerServices.of(handle).shortcutCheck.run(this::checkStandingRefusals);
+      services.shortcutCheck.run(this::checkStandingRefusals);
     }
     return open;
   }
@@ -277,13 +279,13 @@ public final class Backlog implements Remedies.Reclaiming {
   private void checkStandingRefusals() {
     Stream<QueuePod> passedOver = byUid.values().stream().filter(entry -> entry.stands && !awaitsRoom(entry.pod))
         .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).filter(counted -> !isHeldByAnotherPlugin(counted));
-    new ReclaimRound(shared, handle, StepBudget.ofTask(queues), (pod, reason) -> {})
+    new ReclaimRound(shared, handle, services, StepBudget.ofTask(queues), (pod, reason) -> {})
         .checkAllAreRefused(AskingJob.allOf(passedOver, shared));
   }
 
   /** Gives a follower its leader's answer. */
   private void answerAsItsLeader(Entry entry) {
-    PodInfo leader = SchedulerServices.of(handle).engine.leaderOf(entry.pod);
+    PodInfo leader = services.engine.leaderOf(entry.pod);
     Entry first = leader == null ? null : byUid.get(leader.uid());
     Refusal answer = first == null || !(first.stands || served.contains(first.pod.uid())) ? null : answerTo(first.pod);
     if (first == null || answer == null) {
@@ -381,7 +383,7 @@ public final class Backlog implements Remedies.Reclaiming {
     } else {
       standing.answered(pod, refusal);
     }
-    if (refusal.hasSameCause(before) || (before != null && SchedulerServices.of(handle).engine.leaderOf(pod) != null)) {
+    if (refusal.hasSameCause(before) || (before != null && services.engine.leaderOf(pod) != null)) {
       return;
     }
     if (refusal.isNeeded()) {

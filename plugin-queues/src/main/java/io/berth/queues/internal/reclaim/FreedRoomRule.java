@@ -22,6 +22,7 @@ import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.WakeUpRule;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
@@ -57,6 +58,7 @@ final class FreedRoomRule implements WakeUpRule {
       Set.of(PodWait.Stage.UNSCHEDULABLE, PodWait.Stage.BACKOFF, PodWait.Stage.ACTIVE);
 
   private final Handle handle;
+  private final EngineView engine;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final RejectionKinds kinds;
@@ -68,15 +70,16 @@ final class FreedRoomRule implements WakeUpRule {
   /** The slices whose devices more than one node can use. */
   private int sharedSlices;
 
-  FreedRoomRule(Handle handle, SharedFairShare shared) {
+  FreedRoomRule(Handle handle, SchedulerServices services, SharedFairShare shared) {
     this.handle = handle;
+    this.engine = services.engine;
     this.shared = shared;
     this.queues = shared.queues;
-    kinds = SchedulerServices.of(handle).rejectionKinds;
+    kinds = services.rejectionKinds;
     deviceClasses = DeviceClassResolver.of(handle);
-    held = SchedulerServices.of(handle).held;
-    precedence = SchedulerServices.of(handle).precedence;
-    retries = SchedulerServices.of(handle).retries;
+    held = services.held;
+    precedence = services.precedence;
+    retries = services.retries;
     check = held.shortcutCheck();
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
         (before, after) -> sharedSlices += (isShared(after) ? 1 : 0) - (isShared(before) ? 1 : 0));
@@ -101,7 +104,7 @@ final class FreedRoomRule implements WakeUpRule {
         preemptors.add(wait.pod());
       }
     }
-    handle.activator().activate(SchedulerServices.of(handle).engine.orTheirLeaders(preemptors));
+    handle.activator().activate(engine.orTheirLeaders(preemptors));
   }
 
   private static boolean isShared(@Nullable ResourceSlice slice) {
@@ -226,7 +229,7 @@ final class FreedRoomRule implements WakeUpRule {
     }
     List<PodInfo> yielding = new ArrayList<>(0);
     for (PodInfo other : node.pods()) {
-      boolean isLower = queues.counted(other) == null ? queues.isPlaceholder(other)
+      boolean isLower = queues.counted(other) == null ? queues.withoutQueue().isPlaceholder(other)
           : queues.job(other).membership().queue().equals(job.membership().queue()) && queues.priority(other) < job.priority();
       if (isLower || queues.planned().isLeaving(other)) {
         yielding.add(other);

@@ -20,7 +20,7 @@ final class LiftedAttempts implements Remedies.LiftedReclaim {
     this.shared = shared;
     this.job = job;
     this.steps = steps;
-    givers = new ReclaimableUnits(job.handle(), shared, steps);
+    givers = new ReclaimableUnits(job.handle(), shared.services, shared, steps);
   }
 
   private ReclaimAttempt attemptAt(Instant time) {

@@ -71,7 +71,8 @@ public final class NewReclaimers {
   }
 
   private boolean isPreemptible(PodInfo pod) {
-    return queues.usesQueues(pod) ? queues.job(pod).membership().preemptible() && !pod.isSystemCritical() : queues.borrowsWithoutQueue(pod);
+    return queues.usesQueues(pod) ? queues.job(pod).membership().preemptible() && !pod.isSystemCritical()
+        : queues.withoutQueue().borrows(pod);
   }
 
   private boolean mayNeed(PodInfo owner, NodeInfo node) {

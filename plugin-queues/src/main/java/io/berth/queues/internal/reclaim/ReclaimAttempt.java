@@ -31,7 +31,11 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.DeviceRules;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.ServerPacking;
+import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
@@ -61,6 +65,10 @@ final class ReclaimAttempt {
   private static final PreemptionExtensions WITHOUT_ORDER_OF_REMEDIES = () -> PluginNames.FAIR_SHARE;
 
   private final SharedFairShare shared;
+  private final ShortcutCheck shortcutCheck;
+  private final RoomControl room;
+  private final Supplier<DeviceRules> deviceRules;
+  private final ProtectionEnds protectionEnds;
   private final SchedulerQueues queues;
   private final ReclaimableUnits givers;
   private final StartingJobs starting;
@@ -108,6 +116,11 @@ final class ReclaimAttempt {
   }
 
   ReclaimAttempt(SharedFairShare shared, ReclaimableUnits givers, StartingJobs starting, AskingJob job, Lifted lifted, StepBudget steps) {
+    SchedulerServices services = shared.services;
+    this.shortcutCheck = services.shortcutCheck;
+    this.room = services.room;
+    this.deviceRules = services.deviceRules;
+    this.protectionEnds = services.protectionEnds;
     this.shared = shared;
     this.queues = shared.queues;
     this.givers = givers;
@@ -115,7 +128,7 @@ final class ReclaimAttempt {
     this.job = job;
     this.lifted = lifted;
     this.steps = steps;
-    this.refusers = new RefusingPlugins(job.handle());
+    this.refusers = new RefusingPlugins(job.handle(), services.rejectionKinds, services.awaitedEvents);
   }
 
   /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */
@@ -193,7 +206,7 @@ final class ReclaimAttempt {
     QueueAmounts freed = FreedQuota.atMost(job, own, givers.inventory.snapshot(), queues);
     Outcome outcome = search(mixed, own, freed);
     if (outcome instanceof Refused) {
-      SchedulerServices.of(job.handle()).shortcutCheck.run(() -> checkBound(mixed, own, freed));
+      shortcutCheck.run(() -> checkBound(mixed, own, freed));
     }
     return outcome;
   }
@@ -203,7 +216,7 @@ final class ReclaimAttempt {
     var unbounded = new ReclaimAttempt(shared, givers, starting, job, new Lifted(lifted.horizon, true), StepBudget.ofTask(queues));
     if (!freed.equals(all) && job.core().stream().allMatch(member -> refusalOf(member) == null)
         && unbounded.search(mixed, own, all) instanceof Found) {
-      SchedulerServices.of(job.handle()).shortcutCheck
+      shortcutCheck
           .fail("pod " + job.head().key() + " is taken to free at most " + freed + ", but it can reclaim with more");
     }
   }
@@ -367,7 +380,7 @@ final class ReclaimAttempt {
 
   /** A borrower would lose its room for nothing, in each round, if the limits on evictions then refused the request. */
   private boolean isWithinLimits(Choice choice) {
-    return SchedulerServices.of(job.handle()).room.allowsEvictions(shared.args.limits(), choice.victims().size());
+    return room.allowsEvictions(shared.args.limits(), choice.victims().size());
   }
 
   /** Searches among these units, and then also among those whose earned protection may yield. */
@@ -387,7 +400,7 @@ final class ReclaimAttempt {
    * Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss.
    */
   private Choice nearOtherServers(Choice cheapest, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
-    ServerPacking packing = SchedulerServices.of(job.handle()).deviceRules.get().serverPackingOf(job.handle().profileName());
+    ServerPacking packing = deviceRules.get().serverPackingOf(job.handle().profileName());
     if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
       return cheapest;
     }
@@ -422,7 +435,7 @@ final class ReclaimAttempt {
     Handle handle = job.handle();
     if (!handle.planning().isInTrial()) {
       shared.ticker.requestAt(end);
-      SchedulerServices.of(handle).protectionEnds.reportProtection(end);
+      protectionEnds.reportProtection(end);
     }
   }
 

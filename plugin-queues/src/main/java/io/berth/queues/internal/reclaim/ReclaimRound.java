@@ -45,6 +45,7 @@ final class ReclaimRound {
 
   private final SharedFairShare shared;
   private final Handle handle;
+  private final SchedulerServices services;
   private final BiConsumer<PodInfo, Refusal> refusals;
   private final StartingJobs starting;
   private final StepBudget steps;
@@ -80,9 +81,10 @@ final class ReclaimRound {
   /** A leaf's jobs, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<AskingJob> jobs, List<QueueRank> ranks, int reclaims) {}
 
-  ReclaimRound(SharedFairShare shared, Handle handle, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
+  ReclaimRound(SharedFairShare shared, Handle handle, SchedulerServices services, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
     this.handle = handle;
+    this.services = services;
     this.refusals = refusals;
     this.starting = new StartingJobs(shared.queues, handle);
     this.steps = steps;
@@ -173,7 +175,7 @@ final class ReclaimRound {
   void checkAllAreRefused(List<AskingJob> jobs) {
     for (AskingJob job : jobs) {
       if (newAttempt(job).searchAllOffers() instanceof ReclaimAttempt.Found) {
-        SchedulerServices.of(handle).shortcutCheck.fail("the refusal of pod " + job.head().key() + " stands, but it can reclaim");
+        services.shortcutCheck.fail("the refusal of pod " + job.head().key() + " stands, but it can reclaim");
       }
     }
   }
@@ -198,7 +200,7 @@ final class ReclaimRound {
     Question question = job.isSingle() && attempt.mayBeShared() ? questionOf(job) : null;
     RefusedAttempt known = refusedAttempts.get(question);
     if (known != null) {
-      SchedulerServices.of(handle).shortcutCheck.expectSame("that an equal pod's reclaim is refused", true,
+      services.shortcutCheck.expectSame("that an equal pod's reclaim is refused", true,
           () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
       known.attempt.retryAtEventsOfRefusers(job);
       return known.outcome;
@@ -217,13 +219,13 @@ final class ReclaimRound {
   }
 
   private ReclaimableUnits giversFor(AskingJob job) {
-    return givers.computeIfAbsent(job.handle().profileName(), unused -> new ReclaimableUnits(job.handle(), shared, steps));
+    return givers.computeIfAbsent(job.handle().profileName(), unused -> new ReclaimableUnits(job.handle(), services, shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */
   private Question questionOf(AskingJob job) {
     PodInfo pod = job.head();
-    PodInfo leader = handle.podGroups().of(pod) == null ? SchedulerServices.of(handle).engine.leaderOf(pod) : null;
+    PodInfo leader = handle.podGroups().of(pod) == null ? services.engine.leaderOf(pod) : null;
     return new Question(shared.queues.pending().shapeOf(requireNonNullElse(leader, pod)), job.demand(shared.queues),
         pod.nominatedNodeName(), job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
   }
@@ -274,7 +276,7 @@ final class ReclaimRound {
 
   private ReclaimAttempt attemptAfterLosses(AskingJob job) {
     ReclaimableUnits units = giversAfterLosses.computeIfAbsent(job.handle().profileName(), unused -> {
-      var fresh = new ReclaimableUnits(job.handle(), shared, steps);
+      var fresh = new ReclaimableUnits(job.handle(), services, shared, steps);
       fresh.inventory.giveUpUnreachableNodes();
       return fresh;
     });

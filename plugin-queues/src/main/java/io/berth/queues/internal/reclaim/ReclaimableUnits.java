@@ -13,6 +13,7 @@ import io.berth.queues.internal.search.RunningPod;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,10 +58,10 @@ final class ReclaimableUnits {
   record Entry(PricedUnit unit, Instant started, Duration earned, Instant firstReclaim) {}
 
   /** Creates the givers as the plugins of this profile see them. */
-  ReclaimableUnits(Handle profile, SharedFairShare shared, StepBudget steps) {
+  ReclaimableUnits(Handle profile, SchedulerServices services, SharedFairShare shared, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
-    this.inventory = new Inventory(profile, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps);
+    this.inventory = new Inventory(profile, services, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps);
     this.advice = new QuotaAdvice(shared);
   }
 
@@ -102,13 +103,13 @@ final class ReclaimableUnits {
   }
 
   private boolean isPlaceholder(PodInfo pod) {
-    return queues.isPlaceholder(pod) && inventory.handle().podGroups().of(pod) == null;
+    return queues.withoutQueue().isPlaceholder(pod) && inventory.handle().podGroups().of(pod) == null;
   }
 
   /** Returns whether {@code leastLostWork} lets a loan take the pod. */
   boolean losesLittle(PodInfo pod) {
     RunningJobs running = inventory.running();
-    return queues.isPlaceholder(pod)
+    return queues.withoutQueue().isPlaceholder(pod)
         || (LostWork.isLittle(pod, running) && queues.dependents().of(pod).stream().allMatch(other -> LostWork.isLittle(other, running)));
   }
 

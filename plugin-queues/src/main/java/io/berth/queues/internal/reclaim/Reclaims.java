@@ -25,6 +25,8 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /** Hands reclaims to the room service, and reports their progress to observers and metrics. */
 public final class Reclaims {
   private final SharedFairShare shared;
+  private final RoomControl room;
+  private final ProtectionEnds protectionEnds;
   private final SchedulerQueues queues;
   private final FairShareMetrics metrics;
   private final Map<String, Progress> byWinner = new LinkedHashMap<>();
@@ -52,6 +56,9 @@ public final class Reclaims {
   private record Progress(Reclaim reclaim, Reservation reservation) {}
 
   Reclaims(SharedFairShare shared, SchedulerQueues queues, FairShareMetrics metrics) {
+    SchedulerServices services = shared.services;
+    this.room = services.room;
+    this.protectionEnds = services.protectionEnds;
     this.shared = shared;
     this.queues = queues;
     this.metrics = metrics;
@@ -96,13 +103,13 @@ public final class Reclaims {
       return objection;
     }
     if (!handle.planning().isInTrial()) { // a fit check only rehearses its request
-      borrowed.giveUpFor(reclaims.get(0).queue(), SchedulerServices.of(handle).room);
+      borrowed.giveUpFor(reclaims.get(0).queue(), room);
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
       Optional.ofNullable(refused.retryAt()).ifPresent(time -> {
         shared.ticker.requestAt(time);
-        SchedulerServices.of(handle).protectionEnds.reportProtection(time);
+        protectionEnds.reportProtection(time);
       });
       return ReclaimRefusals.of(refused);
     }

@@ -13,6 +13,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.queues.internal.accounting.ObjectChanges;
+import io.berth.queues.internal.accounting.PodsWithoutQueue;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Ticker;
 import io.berth.queues.internal.emptycluster.PodNeeds;
@@ -79,6 +80,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
 
   final Function<ReclaimChoice, Reclaim> publicView;
   private final Handle handle;
+  final SchedulerServices services;
   private final FairShareMetrics metrics;
   final ClusterTotal total;
   final StrayPods strays;
@@ -107,10 +109,11 @@ public final class SharedFairShare implements QueueListener, ShareRules {
     }
   }
 
-  public SharedFairShare(Handle handle, SchedulerQueues queues, FairShareArgs args, Function<ReclaimChoice, Reclaim> publicView) {
-    SchedulerServices services = SchedulerServices.of(handle);
+  public SharedFairShare(Handle handle, SchedulerServices services, SchedulerQueues queues, FairShareArgs args,
+      Function<ReclaimChoice, Reclaim> publicView) {
     this.publicView = publicView;
     this.handle = handle;
+    this.services = services;
     this.queues = queues;
     this.limits = Limits.of(handle);
     this.args = args;
@@ -128,9 +131,9 @@ public final class SharedFairShare implements QueueListener, ShareRules {
       FurtherLosses losses = FurtherLosses.follow(handle);
       groups.onMemberLost((gang, member) -> losses.memberLost(gang, () -> groups.current(gang)));
     }
-    wakeUpRule = services.rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) ? new FreedRoomRule(handle, this) : null;
+    wakeUpRule = services.rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) ? new FreedRoomRule(handle, services, this) : null;
     shares = new Shares(queues, args, handle.timers().now(), services.storedState::changed);
-    ticker = new Ticker(handle, ReclaimRound.LOOP, this::tick);
+    ticker = new Ticker(handle, services.loopFailures, ReclaimRound.LOOP, this::tick);
     newPods = new NewPods(handle, ticker, () -> {
       findHopelessPods();
       divide(handle.timers().now());
@@ -145,9 +148,9 @@ public final class SharedFairShare implements QueueListener, ShareRules {
         ticker.request();
       }
     });
-    backlog = new Backlog(this, queues, handle);
+    backlog = new Backlog(this, queues, handle, services);
     budgets = limits.remedies().watchBudgets(handle);
-    reclaimers = new WaitingReclaimers(this, handle);
+    reclaimers = new WaitingReclaimers(this, handle, services);
     newReclaimers = new NewReclaimers(this, handle);
     if (args.reclaim()) {
       limits.remedies().reclaimWith(backlog, reclaimers);
@@ -171,9 +174,9 @@ public final class SharedFairShare implements QueueListener, ShareRules {
     ObjectChanges.follow(handle.informer(KaiPodGroup.KIND), dividing(this::podGroupChanged));
     ObjectChanges.follow(handle.informer(KaiQueue.KIND), dividing((before, after) -> pathsChanged |=
         before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue())));
-    states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod), queues.isPlaceholder(pod)));
+    states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod), queues.withoutQueue().isPlaceholder(pod)));
     states.addListener(this::charged);
-    new StoredFairShare(this, handle).addTo(services.storedState);
+    new StoredFairShare(this, handle, services.room, services.engine).addTo(services.storedState);
   }
 
   /** Returns a callback that also requests a division. */
@@ -386,7 +389,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
   }
 
   ReclaimRound.End runRound(List<AskingJob> jobs, BiConsumer<PodInfo, Refusal> refusals, ReclaimRound.Mode mode) {
-    return new ReclaimRound(this, handle, StepBudget.ofTask(queues), refusals).run(jobs, mode);
+    return new ReclaimRound(this, handle, services, StepBudget.ofTask(queues), refusals).run(jobs, mode);
   }
 
   DisruptionBudgets.Purpose budgetPurpose() {
@@ -413,14 +416,14 @@ public final class SharedFairShare implements QueueListener, ShareRules {
         .sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
   }
 
-  /** Returns the placed pods that {@linkplain SchedulerQueues#borrowsWithoutQueue borrow without a queue}, by node and name. */
+  /** Returns the placed pods that {@linkplain PodsWithoutQueue#borrows borrow without a queue}, by node and name. */
   Stream<PodInfo> borrowersWithoutQueue() {
     return borrowingCharges().map(Charge::pod).sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
   }
 
   private Stream<Charge<PodState>> borrowingCharges() {
     return unqueuedClaimants.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid)))
-        .filter(charge -> queues.borrowsWithoutQueue(charge.pod()));
+        .filter(charge -> queues.withoutQueue().borrows(charge.pod()));
   }
 
   /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */
@@ -434,7 +437,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
     Instant now = handle.timers().now();
     reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
-    queues.planned().leaving().forEach(pod -> ticker.requestAt(SchedulerServices.of(handle).room.hangsAt(pod)));
+    queues.planned().leaving().forEach(pod -> ticker.requestAt(services.room.hangsAt(pod)));
     findHopelessPods();
     boolean hasJustDivided = newPods.endWait();
     if (!hasJustDivided) {
@@ -444,7 +447,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
       return;
     }
     reclaims.releaseOverShare();
-    SchedulerServices.of(handle).engine.orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
+    services.engine.orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
     if (pathsChanged) {
       pathsChanged = false;
       handle.queueOrder().keysChanged(handle.podWaits().stream().map(wait -> wait.pod().uid()).toList());

@@ -7,8 +7,9 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.room.Evictor;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.state.StoredState;
 import java.util.Comparator;
 import java.util.List;
@@ -18,11 +19,15 @@ import java.util.stream.Stream;
 final class StoredFairShare {
   private final SharedFairShare shared;
   private final Handle handle;
+  private final RoomControl room;
+  private final EngineView engine;
   private List<UsageHistory.Stored> lastAllocations = List.of();
 
-  StoredFairShare(SharedFairShare shared, Handle handle) {
+  StoredFairShare(SharedFairShare shared, Handle handle, RoomControl room, EngineView engine) {
     this.shared = shared;
     this.handle = handle;
+    this.room = room;
+    this.engine = engine;
   }
 
   /** The allocations come before the usage that they complete. The protections come last, because a change of the past usage ends them. */
@@ -45,12 +50,12 @@ final class StoredFairShare {
   private void restorePasts(List<ReplacedPods.StoredPast> stored) {
     List<ReplacedPods.StoredPast> pasts = stored.stream().filter(entry -> entry.isPlausibleAt(handle.timers().now())).toList();
     List<PodInfo> pods = shared.stayingPods();
-    List<PodInfo> victims = SchedulerServices.of(handle).room.leavingPods().stream()
+    List<PodInfo> victims = room.leavingPods().stream()
         .filter(pod -> Evictor.isMarked(pod) || shared.keepsAgeAfterNodeLoss(pod)).toList();
     shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
     List<PodInfo> heirs = pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
         .sorted(Comparator.comparing(PodInfo::key)).toList();
-    SchedulerServices.of(handle).engine.agesChanged(heirs);
+    engine.agesChanged(heirs);
     handle.activator().activate(heirs); // a plugin that blocks a pod reads its age in PreEnqueue
   }
 

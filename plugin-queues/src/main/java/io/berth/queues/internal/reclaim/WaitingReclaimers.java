@@ -37,12 +37,14 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
 
   private final SharedFairShare shared;
   private final Handle handle;
+  private final SchedulerServices services;
   /** By queue and UID, since the last pass over the backlog began. */
   private final Map<String, Map<String, PodInfo>> byQueue = new LinkedHashMap<>();
 
-  WaitingReclaimers(SharedFairShare shared, Handle handle) {
+  WaitingReclaimers(SharedFairShare shared, Handle handle, SchedulerServices services) {
     this.shared = shared;
     this.handle = handle;
+    this.services = services;
   }
 
   void clear() {
@@ -98,7 +100,7 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
       Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
         : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among)
-            .filter(pod -> !shared.backlog.awaitsRoom(pod) && !SchedulerServices.of(handle).room.isPlaced(pod)).toList();
+            .filter(pod -> !shared.backlog.awaitsRoom(pod) && !services.room.isPlaced(pod)).toList();
     if (owners.isEmpty()) {
       return Optional.empty();
     }
@@ -127,7 +129,8 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
   private Optional<PodInfo> search(List<PodInfo> winners, List<PodInfo> waiting, StepBudget steps) {
     Stream<QueuePod> owners =
         waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed());
-    return new ReclaimRound(shared, handle, steps.forNextJob(), (pod, reason) -> {}).firstToTake(winners, AskingJob.allOf(owners, shared),
-        handle.timers().now().plus(SOON));
+    return new ReclaimRound(shared, handle, services, steps.forNextJob(), (pod, reason) -> {})
+        .firstToTake(winners, AskingJob.allOf(owners, shared),
+            handle.timers().now().plus(SOON));
   }
 }

@@ -20,7 +20,7 @@ public record CycleTrials(Handle handle, PodInfo pod, QueueSearch.DryRuns dryRun
 
   @Override
   public Trials forCheck(StepBudget own) {
-    return new CycleTrials(handle, pod, dryRuns, new RefusingPlugins(handle), own);
+    return new CycleTrials(handle, pod, dryRuns, refusers.fresh(), own);
   }
 
   @Override

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** The running pods as {@linkplain PricedUnit priced units}, for the searches of one task. Each pod is read once, when it is first needed. */
 public final class Inventory {
   final Handle handle;
+  final SchedulerServices services;
   final SchedulerQueues queues;
   final Snapshot snapshot;
   private final @Nullable DisruptionBudgets budgets;
@@ -70,9 +71,10 @@ public final class Inventory {
    * @param handle the handle of the profile whose plugins define groups
    * @param budgets {@code null} if no plugin may read them
    */
-  public Inventory(Handle handle, Snapshot snapshot, @Nullable DisruptionBudgets budgets, DisruptionBudgets.Purpose purpose,
-      StepBudget steps) {
+  public Inventory(Handle handle, SchedulerServices services, Snapshot snapshot, @Nullable DisruptionBudgets budgets,
+      DisruptionBudgets.Purpose purpose, StepBudget steps) {
     this.handle = handle;
+    this.services = services;
     this.queues = SchedulerQueues.of(handle);
     this.snapshot = snapshot;
     this.budgets = budgets;
@@ -197,9 +199,9 @@ public final class Inventory {
 
   /** Returns whether a placed pod borrows without a queue, or goes with a gang that does, as the launcher of GPU workers does. */
   public boolean borrowsWithoutQueue(PodInfo pod) {
-    return queues.borrowsWithoutQueue(pod)
-        || (queues.isPreemptibleWithoutQueue(pod) && handle.podGroups().of(pod) instanceof IndexedGroup gang
-            && borrowingGangs.computeIfAbsent(gang, unused -> gang.placed().stream().anyMatch(queues::borrowsWithoutQueue)));
+    return queues.withoutQueue().borrows(pod)
+        || (queues.withoutQueue().isPreemptible(pod) && handle.podGroups().of(pod) instanceof IndexedGroup gang
+            && borrowingGangs.computeIfAbsent(gang, unused -> gang.placed().stream().anyMatch(queues.withoutQueue()::borrows)));
   }
 
   List<String> pathOf(PodInfo pod) {
@@ -223,14 +225,14 @@ public final class Inventory {
   /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
-        .map(this::asItIsNow).filter(SchedulerServices.of(handle).precedence::needsItsRoom)
+        .map(this::asItIsNow).filter(services.precedence::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed))
         .map(this::roomOfWinner).toList());
   }
 
   /** An overbooked winner may hold no devices, so the table counts none. Free room is an upper bound, which the trials confirm. */
   private PodRoom roomOfWinner(PodInfo winner) {
-    return SchedulerServices.of(handle).room.isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
+    return services.room.isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
   }
 
   /** A pending pod can be resized after it has won its room. */

@@ -22,7 +22,6 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.room.TrialView;
@@ -107,7 +106,7 @@ final class JobNeeds {
     this.job = job;
     List<PodInfo> arriving = job.isResize() ? List.of() : job.pods();
     resources = arriving.stream().flatMap(pod -> pod.resources().incoming().names().stream()).distinct().toList();
-    ports = !SchedulerServices.of(inventory.handle).rejectionKinds.isChecked(RejectionKind.PORTS, job.head()) ? List.of()
+    ports = !inventory.services.rejectionKinds.isChecked(RejectionKind.PORTS, job.head()) ? List.of()
         : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
     gpuColumn = resources.size() + ports.size();
     boolean hasGpus = arriving.stream().anyMatch(pod -> inventory.chargeOf(pod).get(QueueResource.GPU).signum() > 0);

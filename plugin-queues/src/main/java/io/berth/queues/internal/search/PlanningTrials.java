@@ -14,7 +14,9 @@ import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
@@ -35,6 +37,9 @@ public final class PlanningTrials implements Trials {
 
   private final Inventory inventory;
   private final Handle handle;
+  private final RejectionKinds rejectionKinds;
+  private final HeldRoom held;
+  private final UndecidedNodes undecidedNodes;
   private final SchedulerQueues queues;
   private final WaitingJob job;
   /** The member with the highest priority, against which the least room is held. */
@@ -53,6 +58,10 @@ public final class PlanningTrials implements Trials {
       StepBudget steps) {
     this.inventory = inventory;
     this.handle = inventory.handle;
+    SchedulerServices services = inventory.services;
+    this.rejectionKinds = services.rejectionKinds;
+    this.held = services.held;
+    this.undecidedNodes = services.undecidedNodes;
     this.queues = inventory.queues;
     this.job = job;
     this.highest = job.pods().stream().reduce(job.head(), (best, next) -> next.priority() > best.priority() ? next : best);
@@ -87,13 +96,13 @@ public final class PlanningTrials implements Trials {
 
   @Override
   public Trials forCheck(StepBudget own) {
-    return new PlanningTrials(inventory, job, view.assuming(Assumption.ONLY_A_CHECK), leaving, new RefusingPlugins(handle), own);
+    return new PlanningTrials(inventory, job, view.assuming(Assumption.ONLY_A_CHECK), leaving, refusers.fresh(), own);
   }
 
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
     boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, highest);
-    List<PodInfo> goneInHost = SchedulerServices.of(handle).held.view().gone(); // a search may run inside another trial
+    List<PodInfo> goneInHost = held.view().gone(); // a search may run inside another trial
     boolean hasEnded = Stream.concat(view.endedWinners().stream(), goneInHost.stream()).anyMatch(ended -> ended.uid().equals(winner.uid()));
     return !highest.isSystemCritical() && !yields && !hasEnded;
   }
@@ -121,7 +130,7 @@ public final class PlanningTrials implements Trials {
     Map<String, Status> byNode = earlier.isEmpty() ? statusesOf(member) : statusesIn(earlier.startedIn(view), member);
     byNode.forEach((node, status) -> {
       if (UndecidedNodes.isUndecided(status)) { // the statuses may be older than the search
-        SchedulerServices.of(handle).undecidedNodes.record(node, status);
+        undecidedNodes.record(node, status);
       }
     });
     byNode.values().forEach(refusers::addFilter);
@@ -131,7 +140,7 @@ public final class PlanningTrials implements Trials {
   /** On a pod's nominated node, DRA counts only on victims of lower priority. A reclaim may also evict the others. */
   private boolean mayYieldToEvictions(Status status, PodInfo member, String node) {
     return status.code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE
-        || (SchedulerServices.of(handle).rejectionKinds.kindOf(status) == RejectionKind.DEVICES
+        || (rejectionKinds.kindOf(status) == RejectionKind.DEVICES
             && node.equals(handle.nominator().nominatedNode(member.uid())));
   }
 
@@ -222,7 +231,7 @@ public final class PlanningTrials implements Trials {
   }
 
   private boolean mayDependOnOtherNodes(Status rejection) {
-    RejectionKind kind = SchedulerServices.of(handle).rejectionKinds.kindOf(rejection);
+    RejectionKind kind = rejectionKinds.kindOf(rejection);
     return kind == RejectionKind.DEVICES ? queues.accounting().gpusOf(GpuPool.NO_NODE).signum() > 0 : !kind.isAboutOneNode();
   }
 

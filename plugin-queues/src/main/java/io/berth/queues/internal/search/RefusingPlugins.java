@@ -5,9 +5,9 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.PluginNames;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.room.AwaitedEvents;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,13 +26,20 @@ public final class RefusingPlugins {
   private static final Set<RejectionKind> LACK_OF_ROOM = Set.of(RejectionKind.DEVICES, RejectionKind.PORTS);
 
   private final Handle handle;
+  private final AwaitedEvents awaitedEvents;
   private final RejectionKinds kinds;
   private final Set<String> plugins = new TreeSet<>();
   private final Map<String, Status> withoutVictims = new TreeMap<>();
 
-  public RefusingPlugins(Handle handle) {
+  public RefusingPlugins(Handle handle, RejectionKinds kinds, AwaitedEvents awaitedEvents) {
     this.handle = handle;
-    kinds = SchedulerServices.of(handle).rejectionKinds;
+    this.awaitedEvents = awaitedEvents;
+    this.kinds = kinds;
+  }
+
+  /** Returns an empty record for another search. */
+  RefusingPlugins fresh() {
+    return new RefusingPlugins(handle, kinds, awaitedEvents);
   }
 
   /** Notes a node's status with all pods in place. */
@@ -77,7 +84,7 @@ public final class RefusingPlugins {
   /** Has the job retried at the next event for which one of these plugins would requeue it. A search in a trial leaves no such trace. */
   public void retryAtTheirEvents(List<PodInfo> job) {
     if (!plugins.isEmpty() && !handle.planning().isInTrial()) {
-      job.forEach(pod -> SchedulerServices.of(handle).awaitedEvents.add(pod, plugins));
+      job.forEach(pod -> awaitedEvents.add(pod, plugins));
     }
   }
 

@@ -9,7 +9,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.formats.MinResources;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.victims.VictimPrice;
@@ -96,12 +95,12 @@ public final class VictimSearch {
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
     Supplier<Result> once =
-        () -> SchedulerServices.of(inventory.handle).engine.runSearch("the search for the victims of " + job.name(), () -> {
+        () -> inventory.services.engine.runSearch("the search for the victims of " + job.name(), () -> {
           var search = new VictimSearch(inventory, job, units, rule, trials, steps);
           search.logCandidates(units);
           Choice choice = search.run();
           search.logResult(choice);
-          ShortcutCheck check = SchedulerServices.of(inventory.handle).shortcutCheck;
+          ShortcutCheck check = inventory.services.shortcutCheck;
           if (check.isOn()) {
             check.audit();
             StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
@@ -111,7 +110,7 @@ public final class VictimSearch {
           }
           return new Result(choice, choice == null && search.gaveUp);
         });
-    Result result = SchedulerServices.of(inventory.handle).undecidedNodes
+    Result result = inventory.services.undecidedNodes
         .avoidedBy(once, found -> found.choice != null && (found.choice.victims().isEmpty() || trials.needsVictims()));
     return result != null ? result : new Result(null, true);
   }
