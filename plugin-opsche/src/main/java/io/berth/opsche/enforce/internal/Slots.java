@@ -86,7 +86,7 @@ final class Slots {
     this.order = new ArrivalOrder(plan);
     this.nodes = Set.copyOf(plan.nodes());
     this.plan = plan;
-    replacementGpus = new ReplacementGpus(handle, queueRules, plan);
+    replacementGpus = new ReplacementGpus(queueRules, plan);
     movedJobs = plan.moves().stream().map(step -> WatchedJobs.jobOf(step.pod().info())).filter(uid -> !uid.isEmpty()).toList();
     if (!movedJobs.isEmpty()) {
       WatchedJobs.of(handle).watch();

@@ -2,7 +2,6 @@ package io.berth.opsche.internal.trigger;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
@@ -38,7 +37,6 @@ final class LimitingRules {
   /** Each estimate reads all pods of the job's nodes. Once a run has read so many, the remaining jobs get none. */
   private static final int MAX_PODS_READ = 200_000;
 
-  private final Handle handle;
   private final DisruptionBudgets budgets;
   private final PlanSnapshot snapshot;
   private final MoveLimit limit;
@@ -57,9 +55,8 @@ final class LimitingRules {
     }
   }
 
-  LimitingRules(Handle handle, PlanSnapshot snapshot, MoveLimit limit) {
-    this.handle = handle;
-    this.budgets = DisruptionBudgets.of(handle);
+  LimitingRules(DisruptionBudgets budgets, PlanSnapshot snapshot, MoveLimit limit) {
+    this.budgets = budgets;
     this.snapshot = snapshot;
     this.limit = limit;
     snapshot.nodes().stream().filter(node -> node.unusable() == null)

@@ -1,6 +1,7 @@
 package io.berth.opsche.internal.trigger;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.internal.MoveLimit;
@@ -46,6 +47,7 @@ final class PlanRefusals {
   private final Supplier<QueueRules> queueRules;
   private final Supplier<DeviceRules> deviceRules;
   private final ComingRoom coming;
+  private final DisruptionBudgets budgets;
   private final Refusals refusals;
 
   PlanRefusals(Handle handle, Refusals refusals, Supplier<QueueRules> queueRules, Supplier<DeviceRules> deviceRules) {
@@ -53,12 +55,13 @@ final class PlanRefusals {
     this.queueRules = queueRules;
     this.deviceRules = deviceRules;
     this.coming = ComingRoom.of(handle);
+    this.budgets = DisruptionBudgets.of(handle);
     this.refusals = refusals;
   }
 
   /** Answers all jobs of a run that has found no plan. */
   void noPlanIn(PlanSnapshot snapshot, MoveLimit limit) {
-    var rules = new LimitingRules(handle, snapshot, limit);
+    var rules = new LimitingRules(budgets, snapshot, limit);
     Map<Object, Refusal> byShape = new HashMap<>();
     Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
       PodInfo first = job.get(0).info();

@@ -60,7 +60,7 @@ final class FilterCheck {
 
   /** Applies the plan to the trial. Like the scheduler, it tries a rejected pod again after other pods have arrived. */
   Verdict run() {
-    var replacements = new ReplacementGpus(handle, queueRules, plan);
+    var replacements = new ReplacementGpus(queueRules, plan);
     plan.steps().forEach(step -> remove(step.pod()));
     return replacements.restricting(this::startAll);
   }

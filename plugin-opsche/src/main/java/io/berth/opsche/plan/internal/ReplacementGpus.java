@@ -1,6 +1,5 @@
 package io.berth.opsche.plan.internal;
 
-import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
@@ -21,7 +20,7 @@ public final class ReplacementGpus {
   private final Map<String, BigDecimal> byMovedUid;
 
   /** Reads the bounds of queues. The plan must not hold room yet, and no trial may have removed its pods. */
-  public ReplacementGpus(Handle handle, Supplier<QueueRules> queueRules, Plan plan) {
+  public ReplacementGpus(Supplier<QueueRules> queueRules, Plan plan) {
     queues = queueRules.get().alternatives();
     moves = plan.moves();
     byMovedUid = queues.gpusForReplacements(moves.stream().map(step -> step.pod().info()).toList(),

@@ -116,7 +116,7 @@ public final class SchedulerQueues implements QueueListener {
     planned.onChange(queue -> version++);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
     lost = new PodsOnUnreachableNodes(handle, services.loopFailures, this);
-    tainted = new TaintedGpus(handle, services.engine, accounting, this::gpusChanged);
+    tainted = new TaintedGpus(services.engine, accounting, this::gpusChanged);
     outages = new NodeOutages(handle, tainted, lost::reachabilityChanged);
     starting = new StartingNodes(handle, accounting);
     ended = services.unreleased;

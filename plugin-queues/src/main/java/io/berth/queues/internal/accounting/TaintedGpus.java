@@ -2,7 +2,6 @@ package io.berth.queues.internal.accounting;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
@@ -39,7 +38,7 @@ public final class TaintedGpus {
   private final Set<String> nodesWithGpus = new TreeSet<>();
 
   /** Follows the rules, and calls back for each node whose count may have changed with one. */
-  TaintedGpus(Handle handle, EngineView engine, QueueAccounting accounting, Consumer<String> onChange) {
+  TaintedGpus(EngineView engine, QueueAccounting accounting, Consumer<String> onChange) {
     this.accounting = accounting;
     engine.ifWatched(ResourceKind.DEVICE_TAINT_RULES, rules -> ObjectChanges.follow(rules, (before, after) -> {
       if (ruleChanged(requireNonNull(after == null ? before : after).getMetadata().getName(), after)) {

@@ -1,6 +1,5 @@
 package io.berth.queues.internal.formats;
 
-import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -35,7 +34,7 @@ final class UsableNodes {
   private final List<NodeInfo> nodes;
 
   /** Chooses the nodes for a group with these existing pods. */
-  UsableNodes(Handle handle, RoomPrecedence precedence, Supplier<QueueRules> queueRules, Snapshot snapshot, List<PodInfo> pods,
+  UsableNodes(RoomPrecedence precedence, Supplier<QueueRules> queueRules, Snapshot snapshot, List<PodInfo> pods,
       Resources needed) {
     this.precedence = precedence;
     first = pods.get(0);
