@@ -142,7 +142,7 @@ public final class Opsche
     this.enforcer = parts.enforcer();
     services.rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     services.refusals.enableFor(handle.profileName());
-    services.refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
+    services.refusals.explainBlocksOf(NAME, WaitMessage.PLAN_UNDER_WAY);
     services.storedState.enable();
     services.engine.beforeEachCycle(() -> awaitingRoom = "");
   }

@@ -529,26 +529,26 @@ public final class QueueCapacity
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
     return List.of(
-        unlessHeld(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
-        unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
+        unlessBlocked(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
+        unlessBlocked(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
             node -> List.of(node.labels(), node.allocatable())),
         ClusterEventWithHint.of(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
-            (pod, before, after) -> queueUnlessHeld(pod, NodeNeeds.isAllocated(before) != NodeNeeds.isAllocated(after))),
-        unlessHeld(ResourceKind.RESOURCE_SLICES.events(), ActionType.ALL, slice -> slice.getSpec()),
-        unlessHeld(KaiQueue.KIND.events(), ActionType.ALL, queue -> Arrays.asList(queue.getSpec(), queue.getMetadata().getLabels())),
+            (pod, before, after) -> queueUnlessBlocked(pod, NodeNeeds.isAllocated(before) != NodeNeeds.isAllocated(after))),
+        unlessBlocked(ResourceKind.RESOURCE_SLICES.events(), ActionType.ALL, slice -> slice.getSpec()),
+        unlessBlocked(KaiQueue.KIND.events(), ActionType.ALL, queue -> Arrays.asList(queue.getSpec(), queue.getMetadata().getLabels())),
         ClusterEventWithHint.of(KaiPodGroup.KIND.events(), ActionType.ALL, this::afterPodGroupChange),
-        unlessHeld(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),
+        unlessBlocked(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE,
             (pod, before, after) -> ifChanged(before, after,
                 own -> Arrays.asList(QueuePod.of(own), own.nominatedNodeName(), own.pod().getSpec().getActiveDeadlineSeconds()))));
   }
 
-  private <T> ClusterEventWithHint<T> unlessHeld(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {
+  private <T> ClusterEventWithHint<T> unlessBlocked(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {
     var change = new RelevantChange<T>(relevantPart);
-    return ClusterEventWithHint.of(resource, actions, (pod, before, after) -> queueUnlessHeld(pod, change.test(before, after)));
+    return ClusterEventWithHint.of(resource, actions, (pod, before, after) -> queueUnlessBlocked(pod, change.test(before, after)));
   }
 
-  private QueueingHint queueUnlessHeld(PodInfo pod, boolean hasChanged) {
+  private QueueingHint queueUnlessBlocked(PodInfo pod, boolean hasChanged) {
     return hasChanged && !blocked.contains(pod) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
   }
 

@@ -19,7 +19,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.cycle.CycleContext;
 import io.berth.scheduler.internal.cycle.GroupEvents;
-import io.berth.scheduler.internal.cycle.NominationLosses;
+import io.berth.scheduler.internal.cycle.NominationChanges;
 import io.berth.scheduler.internal.cycle.PodGroupCycle;
 import io.berth.scheduler.internal.cycle.SchedulingCycle;
 import io.berth.scheduler.internal.cycle.SnapshotFeed;
@@ -131,7 +131,7 @@ final class Engine {
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
     DeferredResizes resizes = new DeferredResizes(queue, changes, profilesThatEvaluateResizes(), new Interruption(), meter);
-    parts.nominator().onLoss(new NominationLosses(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
+    parts.nominator().onLoss(new NominationChanges(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
     kindHandlers = new KindHandlers(queue, meter, services.unreleased);
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);

@@ -37,7 +37,7 @@ class WaitMessageCallsTest {
         switch (method.getIdentifier().toString()) {
           case "text" -> add(method.getExpression(), call.getArguments().size());
           case "refusal" -> add(method.getExpression(), call.getArguments().size() - 1);
-          case "explainHoldsOf" -> add(call.getArguments(), 0);
+          case "explainBlocksOf" -> add(call.getArguments(), 0);
           default -> {
           }
         }

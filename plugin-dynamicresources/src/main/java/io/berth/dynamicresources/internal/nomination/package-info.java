@@ -20,7 +20,8 @@
  *  placed            lost   the hold ends, and pods that it kept waiting are retried
  * </pre>
  *
- * <p>A pod is placed from any state once it is assumed or bound on any node.
+ * <p>A pod is placed from any state once it is assumed or bound on any node. The engine then calls {@code removeNomination} with the
+ * reason {@code BOUND}, before Reserve.
  *
  * <p>The states are not stored. They follow from two records: {@code NominatedDevices}, by pod, and {@code VictimClaims}, by node. Victims'
  * claims outlive a lost nomination. Both records are in memory only.

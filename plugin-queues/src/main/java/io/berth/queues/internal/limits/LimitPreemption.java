@@ -68,7 +68,7 @@ public final class LimitPreemption implements QueueListener {
   private final AwaitedEvents awaitedEvents;
   private final RoomControl room;
   private final Remedies remedies;
-  private final Batch newlyHeld;
+  private final Batch newlyBlocked;
   private final Ticker ticker;
   private final Set<String> profiles = new HashSet<>();
   /** The keys of the pods that are blocked, or may be on some nodes, oldest first. */
@@ -91,7 +91,7 @@ public final class LimitPreemption implements QueueListener {
     this.awaitedEvents = services.awaitedEvents;
     this.room = services.room;
     this.remedies = remedies;
-    newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
+    newlyBlocked = new Batch(handle, Duration.ZERO, this::serve);
     ticker = new Ticker(handle, services.loopFailures, "limit_preemption", this::searchAgain);
     services.held.onGivenUp(hold -> changed());
   }
@@ -139,7 +139,7 @@ public final class LimitPreemption implements QueueListener {
         changed();
       }
       notePriority(pod);
-      newlyHeld.add(pod.key());
+      newlyBlocked.add(pod.key());
     }
   }
 
@@ -215,7 +215,7 @@ public final class LimitPreemption implements QueueListener {
     remedies.fitAlternatives(pod);
     WaitingJob job = WaitingJob.of(pod, handle);
     if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
-        || !(isHeld(job, pod, steps) || isHeldFromLarger(job, pod, steps))) {
+        || !(isBlocked(job, pod, steps) || isBlockedFromLarger(job, pod, steps))) {
       return;
     }
     String queue = queues.job(pod).membership().queue();
@@ -260,23 +260,23 @@ public final class LimitPreemption implements QueueListener {
     };
     Optional<Choice> withinCeilings = remedies.searchInQueue(job, pod, steps);
     if (withinCeilings.isPresent()) {
-      return isHeld(job, pod, steps) && isTaken.test(withinCeilings.get());
+      return isBlocked(job, pod, steps) && isTaken.test(withinCeilings.get());
     }
-    return !steps.isSpent() && isHeldFromLarger(job, pod, steps)
+    return !steps.isSpent() && isBlockedFromLarger(job, pod, steps)
         && queues.alternatives().withAll(job.pods(), () -> remedies.searchInQueue(job, pod, steps).filter(isTaken).isPresent());
   }
 
   /** A gang with ceilings always counts as blocked, since the trials of its own preemption keep them. */
-  private boolean isHeldFromLarger(WaitingJob job, PodInfo pod, StepBudget steps) {
+  private boolean isBlockedFromLarger(WaitingJob job, PodInfo pod, StepBudget steps) {
     return queues.alternatives().restrictedJobOf(pod) != null
-        && (!job.isSingle() || queues.alternatives().withAll(job.pods(), () -> isHeld(job, pod, steps)));
+        && (!job.isSingle() || queues.alternatives().withAll(job.pods(), () -> isBlocked(job, pod, steps)));
   }
 
   /**
    * A single pod also counts as blocked if a bound rules out only nodes where it is charged more, and its victims could change that. The
    * dry runs of its cycle cannot help it there, since the usage of queues does not follow them. A gang's preemption runs trials, which can.
    */
-  private boolean isHeld(WaitingJob job, PodInfo pod, StepBudget steps) {
+  private boolean isBlocked(WaitingJob job, PodInfo pod, StepBudget steps) {
     QueuePod counted = requireNonNull(queues.counted(pod));
     if (Limits.of(handle).gangs().blockOf(pod, counted) != null) {
       return true;

@@ -244,7 +244,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   @Override
-  public @Nullable WaitText explainHold(PodWait wait) {
+  public @Nullable WaitText explainBlock(PodWait wait) {
     String reason = wait.holds().get(PluginNames.QUEUE_CAPACITY);
     Block block = reason == null ? null : blockInQueue.apply(wait.pod());
     if (reason != null && block != null) {

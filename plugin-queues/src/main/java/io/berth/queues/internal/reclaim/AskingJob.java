@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param missing how many of the core need room
  * @param gang the group whose search must accept the result, or {@code null} if the pods are placed one by one
  * @param counted the accounting's entry for the {@link #head}
- * @param heldByOwnQueue whether the limit of its own queue holds the job, so that only a reclaim with a preemption can help
+ * @param blockedByOwnQueue whether the limit of its own queue holds the job, so that only a reclaim with a preemption can help
  * @param handle the handle of the head's profile
  */
 record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullable PodGroupState gang, QueuePod counted, QueueShare queue,
-    boolean preemptible, boolean heldByOwnQueue, Handle handle) {
+    boolean preemptible, boolean blockedByOwnQueue, Handle handle) {
 
   /** Sorts pods into their jobs, in the order of each job's first pod. Leaves out those that cannot ask. */
   static List<AskingJob> allOf(Stream<QueuePod> pods, SharedFairShare shared) {
@@ -48,7 +48,7 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
       byJob.computeIfAbsent(List.of(shared.queues.accounting().membership(pod).queue(), key), unused -> new ArrayList<>(1)).add(info);
     }
     return byJob.values().stream()
-        .map(members -> of(members, isHeldByOwnQueue(countedOf(members.get(0), shared), shared), loose, shared)).toList();
+        .map(members -> of(members, isBlockedByOwnQueue(countedOf(members.get(0), shared), shared), loose, shared)).toList();
   }
 
   /** Returns false for a pod that is leaving, or that its own queue holds and that cannot preempt there. */
@@ -56,10 +56,10 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
     PodInfo pod = shared.queues.info(counted);
     return !pod.terminating() && shared.profiles.containsKey(pod.schedulerName())
         && shared.shares.byName().containsKey(shared.queues.accounting().membership(counted).queue())
-        && (shared.limits.preemption().hasVictims(pod) || !isHeldByOwnQueue(counted, shared));
+        && (shared.limits.preemption().hasVictims(pod) || !isBlockedByOwnQueue(counted, shared));
   }
 
-  private static boolean isHeldByOwnQueue(QueuePod counted, SharedFairShare shared) {
+  private static boolean isBlockedByOwnQueue(QueuePod counted, SharedFairShare shared) {
     Block block = counted.placed() ? null : shared.limits.gangs().blockOf(shared.queues.info(counted), counted);
     return block != null && block.queue().equals(shared.queues.accounting().membership(counted).queue());
   }
@@ -68,7 +68,7 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
     return requireNonNull(shared.queues.counted(pod));
   }
 
-  private static AskingJob of(List<PodInfo> members, boolean heldByOwnQueue, LooseGroups loose, SharedFairShare shared) {
+  private static AskingJob of(List<PodInfo> members, boolean blockedByOwnQueue, LooseGroups loose, SharedFairShare shared) {
     PendingJob job = shared.queues.pending().of(members.get(0));
     PodGroupState gang = job == null ? null : job.gang();
     List<PodInfo> core = members;
@@ -83,12 +83,12 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
     QueuePod counted = countedOf(head, shared);
     Membership member = shared.queues.accounting().membership(counted);
     return new AskingJob(members, core, missing, gang, counted, requireNonNull(shared.shares.byName().get(member.queue())),
-        member.preemptible(), heldByOwnQueue, requireNonNull(shared.profiles.get(head.schedulerName())));
+        member.preemptible(), blockedByOwnQueue, requireNonNull(shared.profiles.get(head.schedulerName())));
   }
 
   /** Returns the job with the core that it needs now. An earlier job of the round may have evicted some of its running members. */
   AskingJob renewed(SharedFairShare shared) {
-    return of(members, heldByOwnQueue, new LooseGroups(shared.queues), shared);
+    return of(members, blockedByOwnQueue, new LooseGroups(shared.queues), shared);
   }
 
   /** Returns the member by whose queue and profile the job is judged. */

@@ -278,7 +278,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   private void checkStandingRefusals() {
     Stream<QueuePod> passedOver = byUid.values().stream().filter(entry -> entry.stands && !awaitsRoom(entry.pod))
-        .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).filter(counted -> !isHeldByAnotherPlugin(counted));
+        .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).filter(counted -> !isBlockedByAnotherPlugin(counted));
     new ReclaimRound(shared, handle, services, StepBudget.ofTask(queues), (pod, reason) -> {})
         .checkAllAreRefused(AskingJob.allOf(passedOver, shared));
   }
@@ -330,13 +330,15 @@ public final class Backlog implements Remedies.Reclaiming {
     Comparator<Entry> order =
         Comparator.comparingInt((Entry entry) -> queues.priority(entry.pod)).reversed().thenComparing(entry -> entry.since);
     List<AskingJob> jobs = AskingJob.allOf(unserved.stream().sorted(order).map(entry -> requireNonNull(queues.counted(entry.pod)))
-        .filter(counted -> !isHeldByAnotherPlugin(counted)), shared);
+        .filter(counted -> !isBlockedByAnotherPlugin(counted)), shared);
     Set<String> asking = jobs.stream().flatMap(job -> job.members().stream()).map(PodInfo::uid).collect(Collectors.toSet());
     unserved.stream().filter(entry -> !asking.contains(entry.pod.uid())).forEach(entry -> refuse(entry.pod, Refusal.NOT_NEEDED));
     return jobs;
   }
 
-  /** A pod that its own queue holds gets a new entry when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
+  /**
+   * A pod that its own queue blocks gets a new entry when it fails a cycle, has victims at the limit, or is blocked by an ancestor instead.
+   */
   private boolean hasNothingToAsk(QueuePod counted, PodInfo pod) {
     return !mayAsk(counted)
         || (shared.limits.blocked().isBlockedBy(queues.accounting().membership(counted).queue(), pod)
@@ -355,7 +357,7 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   /** Evictions cannot help such a pod. */
-  private boolean isHeldByAnotherPlugin(QueuePod counted) {
+  private boolean isBlockedByAnotherPlugin(QueuePod counted) {
     PodWait wait = handle.podWait(counted.uid());
     return !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(PluginNames.QUEUE_CAPACITY)));
   }

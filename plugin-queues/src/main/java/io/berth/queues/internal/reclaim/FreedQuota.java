@@ -63,7 +63,7 @@ final class FreedQuota {
   /** A job keeps its victims from starting again if it takes the last room under a limit, or by its rules about other pods. */
   private static boolean mayKeepVictimsFromOtherNodes(AskingJob job, SchedulerQueues queues) {
     List<QueuePod> core = job.core().stream().limit(job.missing()).flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList();
-    return job.heldByOwnQueue() || queues.planned().newCapacityCheck().blockOfAll(core) != null
+    return job.blockedByOwnQueue() || queues.planned().newCapacityCheck().blockOfAll(core) != null
         || job.core().stream().anyMatch(FreedQuota::hasRulesAboutPods);
   }
 

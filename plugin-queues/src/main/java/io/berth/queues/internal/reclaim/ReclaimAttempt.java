@@ -153,12 +153,12 @@ final class ReclaimAttempt {
   }
 
   Outcome searchAllOffers() {
-    boolean held = job.heldByOwnQueue();
+    boolean blocked = job.blockedByOwnQueue();
     if (!job.isComplete()) {
-      return new Refused(held ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
+      return new Refused(blocked ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
     }
-    Outcome alone = held ? new Refused(Refusal.NOT_NEEDED) : reclaimAlone();
-    if (!(alone instanceof Refused refused) || !(held || refused.alone.isNeeded())) {
+    Outcome alone = blocked ? new Refused(Refusal.NOT_NEEDED) : reclaimAlone();
+    if (!(alone instanceof Refused refused) || !(blocked || refused.alone.isNeeded())) {
       return alone;
     }
     Outcome mixed = reclaimWithPreemption();

@@ -60,7 +60,7 @@ final class ReclaimRound {
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
-  private record Question(Object shape, QueueAmounts demandBesideWinners, String nominatedNode, boolean held, boolean triedToPreempt) {}
+  private record Question(Object shape, QueueAmounts demandBesideWinners, String nominatedNode, boolean blocked, boolean triedToPreempt) {}
 
   private record RefusedAttempt(ReclaimAttempt attempt, ReclaimAttempt.Refused outcome) {}
 
@@ -79,7 +79,7 @@ final class ReclaimRound {
   }
 
   /** A leaf's jobs, ranked when the round had made a number of reclaims. */
-  private record Turn(Deque<AskingJob> jobs, List<QueueRank> ranks, int reclaims) {}
+  private record RankedLeaf(Deque<AskingJob> jobs, List<QueueRank> ranks, int reclaims) {}
 
   ReclaimRound(SharedFairShare shared, Handle handle, SchedulerServices services, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
@@ -94,37 +94,37 @@ final class ReclaimRound {
   /** Serves the jobs, each leaf's in the given order. */
   End run(List<AskingJob> jobs, Mode mode) {
     // 1. Rank the leaf queues by their shares, each with its first job.
-    var turns = new PriorityQueue<Turn>((a, b) -> Shares.comparePaths(a.ranks, b.ranks));
+    var leaves = new PriorityQueue<RankedLeaf>((a, b) -> Shares.comparePaths(a.ranks, b.ranks));
     Map<QueueShare, Deque<AskingJob>> byLeaf = new LinkedHashMap<>();
     jobs.forEach(job -> byLeaf.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).add(job));
-    byLeaf.values().forEach(ofLeaf -> turns.add(turn(ofLeaf)));
-    while (!turns.isEmpty() && !steps.isSpent()) {
+    byLeaf.values().forEach(ofLeaf -> leaves.add(rank(ofLeaf)));
+    while (!leaves.isEmpty() && !steps.isSpent()) {
       // 2. Take the next job of the first leaf, unless a reclaim has outdated that leaf's rank.
-      Turn turn = turns.remove();
-      if (turn.reclaims != reclaims) {
-        turns.add(turn(turn.jobs));
+      RankedLeaf ranked = leaves.remove();
+      if (ranked.reclaims != reclaims) {
+        leaves.add(rank(ranked.jobs));
         continue;
       }
-      AskingJob job = reclaims == 0 ? turn.jobs.remove() : turn.jobs.remove().renewed(shared);
+      AskingJob job = reclaims == 0 ? ranked.jobs.remove() : ranked.jobs.remove().renewed(shared);
 
-      if (!shared.queues.searchIn(LOOP, "the reclaim", job.head(), () -> serve(job, turn, mode), () -> refuseAfterFailure(job))) {
+      if (!shared.queues.searchIn(LOOP, "the reclaim", job.head(), () -> serve(job, ranked, mode), () -> refuseAfterFailure(job))) {
         return End.AT_RECLAIM;
       }
 
       // 6. Rank the leaf again, with its next job.
-      if (!turn.jobs.isEmpty()) {
-        turns.add(turn(turn.jobs));
+      if (!ranked.jobs.isEmpty()) {
+        leaves.add(rank(ranked.jobs));
       }
     }
-    return turns.isEmpty() ? End.COMPLETE : End.EXHAUSTED;
+    return leaves.isEmpty() ? End.COMPLETE : End.EXHAUSTED;
   }
 
   /** Returns whether the round goes on. */
-  private boolean serve(AskingJob job, Turn turn, Mode mode) {
+  private boolean serve(AskingJob job, RankedLeaf ranked, Mode mode) {
     // 3. Search for victims. If other jobs are about to start in free room, charge them and search again.
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), turn.jobs, steps.forNextJob())) {
+    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), ranked.jobs, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
 
@@ -180,10 +180,10 @@ final class ReclaimRound {
     }
   }
 
-  private Turn turn(Deque<AskingJob> jobs) {
+  private RankedLeaf rank(Deque<AskingJob> jobs) {
     steps.spend(2);
     AskingJob next = jobs.element();
-    return new Turn(jobs, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demandOfHead(shared.queues, ""))), reclaims);
+    return new RankedLeaf(jobs, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demandOfHead(shared.queues, ""))), reclaims);
   }
 
   /** Refuses a job that should not evict its victims now, and returns whether it has done so. */
@@ -227,7 +227,7 @@ final class ReclaimRound {
     PodInfo pod = job.head();
     PodInfo leader = handle.podGroups().of(pod) == null ? services.engine.leaderOf(pod) : null;
     return new Question(shared.queues.pending().shapeOf(requireNonNullElse(leader, pod)), job.demand(shared.queues),
-        pod.nominatedNodeName(), job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
+        pod.nominatedNodeName(), job.blockedByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
   }
 
   /** The deadline of a pod that grows is running already, so the pod may be gone when it has its room. */
@@ -261,7 +261,7 @@ final class ReclaimRound {
 
   private @Nullable Refusal waitForNodes(AskingJob job, Choice choice, NodeWaits nodes) {
     PodInfo first = job.members().get(0);
-    if (job.heldByOwnQueue()) {
+    if (job.blockedByOwnQueue()) {
       return nodes.insteadOfOtherQueues(choice, first, expectedRooms);
     }
     Refusal wait = nodes.insteadOf(choice, first, expectedRooms);
@@ -296,7 +296,7 @@ final class ReclaimRound {
     Refusal refusal = mixed.kind().isTimed() || mixed.subject().equals(PreemptionRefusals.GAVE_UP.subject()) ? mixed : refused.alone();
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(job.counted()) > 1);
     job.members().forEach(member -> refusals.accept(member, ofJob));
-    if (refused.lacksVictims() || ((refused.alone().isNeeded() || job.heldByOwnQueue()) && job.hasLowerPriorities(shared.queues))) {
+    if (refused.lacksVictims() || ((refused.alone().isNeeded() || job.blockedByOwnQueue()) && job.hasLowerPriorities(shared.queues))) {
       shared.reclaimers.add(job);
     }
   }

@@ -90,7 +90,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
   private final @Nullable HopelessPods hopeless;
   private final @Nullable WakeUpRule wakeUpRule;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
-  private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
+  private final Map<String, QueuePod> unqueuedWithClaims = new HashMap<>();
   /** The UIDs of the placeholders that have a node. */
   private final Set<String> placedPlaceholders = new HashSet<>();
   private Runnable afterRound = () -> {};
@@ -163,7 +163,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES), (before, after) -> ticker.request());
-    ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_CLAIMS), claim -> unqueuedClaimants.isEmpty() ? "" : claim,
+    ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_CLAIMS), claim -> unqueuedWithClaims.isEmpty() ? "" : claim,
         (before, after) -> ticker.request());
     ObjectChanges.follow(handle.informer(ResourceKind.POD_DISRUPTION_BUDGETS),
         budget -> budget.getStatus() == null ? 0 : requireNonNullElse(budget.getStatus().getDisruptionsAllowed(), 0), (before, after) -> {
@@ -242,10 +242,10 @@ public final class SharedFairShare implements QueueListener, ShareRules {
       placedPlaceholders.remove(pod.uid());
     }
     if (after == null || after.key().unqueuedOn.isEmpty()) {
-      unqueuedClaimants.remove(pod.uid());
+      unqueuedWithClaims.remove(pod.uid());
     } else if (!requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty()
         || after.amount().names().stream().anyMatch(ResourceName::isDraExtended)) {
-      unqueuedClaimants.put(pod.uid(), QueuePod.of(pod));
+      unqueuedWithClaims.put(pod.uid(), QueuePod.of(pod));
     }
     if (handle.planning().isInTrial()) {
       return;
@@ -422,7 +422,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
   }
 
   private Stream<Charge<PodState>> borrowingCharges() {
-    return unqueuedClaimants.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid)))
+    return unqueuedWithClaims.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid)))
         .filter(charge -> queues.withoutQueue().borrows(charge.pod()));
   }
 
@@ -468,7 +468,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
   private Map<String, QueueAmounts> totalsByPool() {
     Map<String, QueueAmounts> totals = total.byPool();
     NodePools pools = NodePools.of(queues.accounting());
-    unqueuedClaimants.values().stream().filter(pod -> total.includes(pod.node()))
+    unqueuedWithClaims.values().stream().filter(pod -> total.includes(pod.node()))
         .collect(Collectors.groupingBy(pod -> pools.ofNode(pod.node())))
         .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(queues.tainted().openClaimedBy(pods).negate()),
             QueueAmounts::plus));

@@ -301,7 +301,7 @@ public final class SchedulerCache {
     private void change(PodInfo pod, BiConsumer<NodeEntry, PodInfo> step, BiConsumer<NodeEntry, PodInfo> inverse) {
       NodeEntry entry = Objects.requireNonNull(entries.get(pod.nodeName()), "a known node has an entry");
       NodeInfo before = entry.info;
-      boolean wasHeld = entry.held;
+      boolean wasBlocked = entry.held;
       step.accept(entry, pod);
       entry.held = true;
       touch(entry);
@@ -309,7 +309,7 @@ public final class SchedulerCache {
           () -> {
             inverse.accept(entry, pod);
             entry.info = before;
-            entry.held = wasHeld;
+            entry.held = wasBlocked;
             touch(entry);
           });
     }

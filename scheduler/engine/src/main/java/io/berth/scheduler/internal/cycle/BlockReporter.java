@@ -37,7 +37,7 @@ final class BlockReporter implements BlockedPods.Reporter {
 
   private String describeWithCause(PodWait wait) {
     context.refusals().survey().check(wait.pod());
-    return context.refusals().reasonOf(wait).introductionOfHold().map(text -> text.before("is " + wait.message())).orElse(wait.message());
+    return context.refusals().reasonOf(wait).introductionOfBlock().map(text -> text.before("is " + wait.message())).orElse(wait.message());
   }
 
   @Override
@@ -72,7 +72,7 @@ final class BlockReporter implements BlockedPods.Reporter {
         renew(wait, text);
       }
       statuses.held(pod, message, onFailure);
-      if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the block's own reason already
+      if (context.refusals().reasonOf(wait).beforeBlock().isPresent()) { // observers know the block's own reason already
         context.observer().reasonChanged(pod, text);
       }
     }

@@ -75,18 +75,18 @@ final class FailureHandler {
       return;
     }
     context.queue().addUnschedulableIfNotPresent(attempt.queued(), latest, failure.rejection(), signature);
-    boolean held = context.queue().gateBySoleRejector(attempt.queued(), failure.rejection());
+    boolean blocked = context.queue().gateBySoleRejector(attempt.queued(), failure.rejection());
     String pinned = context.room().pinnedNode(attempt.uid());
     NominatingInfo nominating = pinned == null ? decided : NominatingInfo.override(pinned);
     nominate(attempt, latest, nominating);
     context.room().attemptFailed(latest);
-    boolean explained = !held && failure.unschedulable() && context.refusals().isEnabledFor(latest)
+    boolean explained = !blocked && failure.unschedulable() && context.refusals().isEnabledFor(latest)
         && LoopFailures.runForJob("the message", latest, () -> context.observer()
             .attemptFailed(latest, true, waits.failed(latest, failure, whyNoNodeIsNeeded(attempt, latest), nominating)));
     if (!explained) {
       waits.forget(latest.uid());
       context.observer().attemptFailed(latest, failure.unschedulable(), failure.message());
-      tell(attempt, latest, failure, nominating, held);
+      tell(attempt, latest, failure, nominating, blocked);
     }
   }
 
@@ -111,14 +111,14 @@ final class FailureHandler {
     nominator.keepRoomForClaims(latest, attempt.state());
   }
 
-  private void tell(Attempt attempt, PodInfo pod, CycleFailure failure, NominatingInfo nominating, boolean held) {
+  private void tell(Attempt attempt, PodInfo pod, CycleFailure failure, NominatingInfo nominating, boolean blocked) {
     context
         .cluster()
         .event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", failure.message(), attempt.profile().name()));
     context.groupEvents().podWaits(pod, failure.message());
-    if (held && PodStatusWriter.hasReason(pod, UNSCHEDULABLE)) { // an autoscaler would add nodes for the outdated reason
+    if (blocked && PodStatusWriter.hasReason(pod, UNSCHEDULABLE)) { // an autoscaler would add nodes for the outdated reason
       statuses.notScheduled(pod, PodStatusWriter.HELD, failure.message(), nominating);
-    } else if (held) {
+    } else if (blocked) {
       statuses.nominated(pod, nominating); // the condition follows if the hold lasts
     } else if (!failure.unschedulable()) {
       statuses.notScheduled(pod, SCHEDULER_ERROR, failure.message(), nominating);

@@ -39,7 +39,7 @@ public final class Nominator implements PodNominator {
   private final Map<String, Set<String>> earlierByPod = new HashMap<>();
   /** By pod: its resources on its node, where claims add to its requests. */
   private final Map<String, PodResources> sizeByPod = new HashMap<>();
-  private final List<NominationLossListener> listeners = new ArrayList<>();
+  private final List<NominationListener> listeners = new ArrayList<>();
   private final NodeChanges changes;
   private Function<String, @Nullable String> pinnedNodes = uid -> null;
 
@@ -55,7 +55,7 @@ public final class Nominator implements PodNominator {
   }
 
   /** Tells the listener of each loss from now on. */
-  public void onLoss(NominationLossListener listener) {
+  public void onLoss(NominationListener listener) {
     listeners.add(listener);
   }
 

@@ -58,7 +58,7 @@ final class Preemptors {
   Preemptors() {}
 
   /** Returns whether the plugin's preemption keeps the pod out of the active queue: victims are left, and the last is still there. */
-  boolean holdsBack(PodInfo pod, String plugin, boolean inTrial) {
+  boolean blocks(PodInfo pod, String plugin, boolean inTrial) {
     if (!inTrial) {
       awaitingWakeUp.remove(pod.uid());
     }

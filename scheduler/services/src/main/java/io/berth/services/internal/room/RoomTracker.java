@@ -185,7 +185,7 @@ public final class RoomTracker implements RoomEvents, RoomControl {
 
   @Override
   public boolean blocksPreemptor(PodInfo pod, String plugin, boolean inTrial) {
-    return preemptors.holdsBack(pod, plugin, inTrial);
+    return preemptors.blocks(pod, plugin, inTrial);
   }
 
   @Override

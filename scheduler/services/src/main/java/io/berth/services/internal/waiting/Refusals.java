@@ -39,7 +39,7 @@ public final class Refusals {
   private final Map<String, Answers> byUid = new HashMap<>();
   private final Set<String> profiles = new HashSet<>();
   private final Set<String> foldingProfiles = new HashSet<>();
-  private final Map<String, WaitMessage> holdMessages = new HashMap<>();
+  private final Map<String, WaitMessage> blockMessages = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private Consumer<String> onWaitEnded = uid -> {};
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
@@ -76,7 +76,7 @@ public final class Refusals {
     }
 
     /** Returns the plain words for the reason of a blocked pod's hold, or {@code null}. */
-    default @Nullable WaitText explainHold(PodWait wait) {
+    default @Nullable WaitText explainBlock(PodWait wait) {
       return null;
     }
 
@@ -126,8 +126,8 @@ public final class Refusals {
   }
 
   /** Sets the plain words for all holds of a plugin. */
-  public void explainHoldsOf(String plugin, WaitMessage message) {
-    holdMessages.put(plugin, message);
+  public void explainBlocksOf(String plugin, WaitMessage message) {
+    blockMessages.put(plugin, message);
   }
 
   public void setSurvey(Survey value) {
@@ -251,12 +251,12 @@ public final class Refusals {
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
     answers.put(Remedy.ADMISSION,
         ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), WaitText.of(blocked.message())));
-    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainHold(blocked) : null);
+    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainBlock(blocked) : null);
   }
 
-  private @Nullable WaitText explainHold(PodWait blocked) {
-    return blocked.holds().keySet().stream().flatMap(plugin -> Stream.ofNullable(holdMessages.get(plugin))).findFirst()
-        .map(WaitMessage::text).orElseGet(() -> survey.explainHold(blocked));
+  private @Nullable WaitText explainBlock(PodWait blocked) {
+    return blocked.holds().keySet().stream().flatMap(plugin -> Stream.ofNullable(blockMessages.get(plugin))).findFirst()
+        .map(WaitMessage::text).orElseGet(() -> survey.explainBlock(blocked));
   }
 
   private Answers answersOf(PodInfo pod) {

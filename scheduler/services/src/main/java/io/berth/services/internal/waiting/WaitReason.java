@@ -177,13 +177,13 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
   }
 
   /** Returns the refusal whose sentence comes before the reason of a blocked pod's hold. */
-  public Optional<Refusal> beforeHold() {
+  public Optional<Refusal> beforeBlock() {
     return deciding().filter(first -> first.kind().leadsHold());
   }
 
   /** Returns the text that comes before the reason of a blocked pod's hold. */
-  public Optional<WaitText> introductionOfHold() {
-    return beforeHold().map(this::besideBound).or(() -> Optional.ofNullable(ofHold));
+  public Optional<WaitText> introductionOfBlock() {
+    return beforeBlock().map(this::besideBound).or(() -> Optional.ofNullable(ofHold));
   }
 
   private WaitText besideBound(Refusal cause) {

@@ -80,7 +80,7 @@ public final class PendingReasons {
     String key = Workloads.key(pod);
     String waiting = whyNotTried(pod, key);
     if (waiting != null) {
-      return world.explanations().reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text.before(waiting)).orElse(waiting);
+      return world.explanations().reasonOf(key).flatMap(WaitReason::introductionOfBlock).map(text -> text.before(waiting)).orElse(waiting);
     }
     String message = schedulersMessage(pod, key);
     return located(VolumeTies.named(message, pod, world.cluster()), pod.getMetadata().getNamespace())

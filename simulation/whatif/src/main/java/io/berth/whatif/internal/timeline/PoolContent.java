@@ -163,16 +163,16 @@ final class PoolContent {
       GpuPart part = Objects.requireNonNull(gpus.part(result.getDevice()));
       add(part.node(), new Count(0, 0, 0, part.held(GpuPart.amounts(result.getConsumedCapacity()))), sign);
     }
-    boolean wasHeld = device.allocations > 0;
+    boolean wasBlocked = device.allocations > 0;
     device.allocations += sign;
-    if (wasHeld && device.allocations > 0) {
+    if (wasBlocked && device.allocations > 0) {
       return; // a shared device draws on its counters once
     }
     add(device.node, new Count(0, 1, 0, Ratio.ZERO), sign);
     device.draws.forEach((id, amount) -> {
       CounterUse counter = counter(id);
-      counter.left = wasHeld ? counter.left.add(amount) : counter.left.subtract(amount);
-      if (wasHeld) {
+      counter.left = wasBlocked ? counter.left.add(amount) : counter.left.subtract(amount);
+      if (wasBlocked) {
         counter.takers.remove(result.getDevice());
       } else if (amount.signum() > 0) {
         counter.takers.add(result.getDevice());

@@ -5,19 +5,19 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.PodReactions;
 import io.berth.scheduler.internal.events.PodStore;
-import io.berth.scheduler.internal.queue.NominationLossListener;
+import io.berth.scheduler.internal.queue.NominationListener;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.services.internal.room.RoomEvents;
 import java.util.Map;
 
 /**
- * What follows when a pod loses its nomination: plugins that hold something for it let go, and pods of equal or lower priority that
- * had to leave it room are tried again.
+ * What follows when a pod gains or loses a nomination. Plugins begin to hold something for it, or let go. After a loss, the pods of equal
+ * or lower priority that had to leave it room are tried again.
  *
  * <p>A nomination that stands in the pod's status wakes them when the status shows the loss, as upstream does. One that only the
  * scheduler knew of has no such echo, and one of a pod that went to another node none that wakes anybody; those wake them at once.
  */
-public final class NominationLosses implements NominationLossListener {
+public final class NominationChanges implements NominationListener {
   private final Map<String, ProfileRunner> profiles;
   private final SchedulerCache cache;
   private final PodStore pods;
@@ -25,7 +25,7 @@ public final class NominationLosses implements NominationLossListener {
   private final RoomEvents room;
 
   /** Tells the plugins of these profiles. */
-  public NominationLosses(
+  public NominationChanges(
       Map<String, ProfileRunner> profiles, SchedulerCache cache, PodStore pods, PodReactions reactions, RoomEvents room) {
     this.room = room;
     this.profiles = profiles;

@@ -3,9 +3,9 @@ package io.berth.scheduler.internal.queue;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.model.PodInfo;
 
-/** Hears of lost nominations, on the scheduler's own thread, when the nominator has already forgotten them. */
+/** Hears of new and lost nominations, on the scheduler's own thread. The nominator has already forgotten a lost one. */
 @FunctionalInterface
-public interface NominationLossListener {
+public interface NominationListener {
   /**
    * A nomination is lost.
    *
