@@ -154,8 +154,8 @@ public final class Opsche
 
   /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
   public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
-    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver())
-        : new ProcessSolver(args.solverCommand()), observer, Outages.COUNTED);
+    var solver = args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand());
+    return factoryOf(args, solver, observer, Outages.COUNTED);
   }
 
   /**

@@ -348,7 +348,6 @@ public final class FakeHandle implements Handle {
     return checks.guard.guard(FakeUsageFeed.feed(this, new UsageBooks<K>(key, amount)));
   }
 
-  /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
   @Override
   public RoomService room() {
     return SchedulerServices.of(this).room;
@@ -359,6 +358,7 @@ public final class FakeHandle implements Handle {
     return PeriodicTask.start(this, period, task);
   }
 
+  /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
   @Override
   public Planning planning() {
     checks.guard.checkThread("Handle.planning");

@@ -26,10 +26,11 @@ class AnnotationKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"framework-api", "scheduler/engine", "scheduler/plugins-default", "admission-resize", "plugin-queues",
-    "scheduler/services", "plugin-opsche", "plugin-defaultpreemption", "plugin-dynamicresources"})
+    "scheduler/kubernetes-objects", "scheduler/services", "plugin-opsche", "plugin-defaultpreemption", "plugin-dynamicresources"})
   void noPluginSpellsAKeyItself(String module) throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      // The package defaults plays the API server, whose work a recording already has.
+      for (Path file : files.filter(Files::isRegularFile).filter(each -> !each.getParent().endsWith("defaults")).toList()) {
         assertThat(Files.readAllLines(file).stream().filter(OWN_KEY.asPredicate())).as(file.toString()).isEmpty();
       }
     }

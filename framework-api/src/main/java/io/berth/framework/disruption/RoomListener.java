@@ -53,7 +53,7 @@ public interface RoomListener {
   /**
    * Called when reclaims and plans stop evicting a workload's pods.
    *
-   * @param workload as {@code ControllerRef.keyOrPod} names it
+   * @param workload the pods' controller as {@code Kind/namespace/name}, or {@code Pod/namespace/name} for a standalone pod
    */
   default void brakeApplied(String workload, Instant until) {}
 

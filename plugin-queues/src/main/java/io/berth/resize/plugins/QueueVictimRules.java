@@ -50,8 +50,8 @@ final class QueueVictimRules {
       // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
       QueuePod counted = known == null && handle.pod(victim.key()) == null ? queues.uncounted(victim) : known;
       Membership member = counted == null ? null : accounting.membership(counted);
-      boolean allowed = member == null ? queue.isEmpty() || queues.withoutQueue().isPlaceholder(victim) : !queue.isEmpty()
-          && member.queue().equals(queue);
+      boolean allowed = member == null ? queue.isEmpty() || queues.withoutQueue().isPlaceholder(victim)
+          : !queue.isEmpty() && member.queue().equals(queue);
       if (!allowed && !preemptor.isSystemCritical()) {
         return member == null ? NO_QUEUE : OTHER_QUEUE;
       }

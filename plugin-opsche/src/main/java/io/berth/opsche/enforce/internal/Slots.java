@@ -89,7 +89,7 @@ final class Slots {
     replacementGpus = new ReplacementGpus(queueRules, plan);
     movedJobs = plan.moves().stream().map(step -> WatchedJobs.jobOf(step.pod().info())).filter(uid -> !uid.isEmpty()).toList();
     if (!movedJobs.isEmpty()) {
-      WatchedJobs.of(handle).watch();
+      jobs.watch();
     }
     plan.victims().forEach(step -> sources.add(step.from()));
     handle.podWaits().forEach(wait -> olderPods.add(wait.pod().uid()));

@@ -169,7 +169,7 @@ public final class BackfillQueueView {
   }
 
   /** Returns whether a limit or quota keeps the pod out of the scheduling queue. */
-  boolean isHeldAtBound(PodInfo pod) {
+  boolean isBlockedAtBound(PodInfo pod) {
     Block block = limits == null ? null : limits.blocked().blockOf(pod);
     return block != null && block.isOverBound();
   }
@@ -409,7 +409,7 @@ public final class BackfillQueueView {
   }
 
   /** Retries the pods that wait at a bound of the hold's queues, which renews their conditions. */
-  void tellHeldPods(JobRoom block) {
+  void tellBlockedPods(JobRoom block) {
     if (queues != null && limits != null) {
       block.arriving().stream().map(RoomRequest.Placement::pod).flatMap(queues::pathOf).distinct().sorted()
           .forEach(limits.blocked()::retryAll);

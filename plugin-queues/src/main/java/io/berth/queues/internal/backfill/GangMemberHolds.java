@@ -337,7 +337,7 @@ final class GangMemberHolds {
       withReplicas.add(loss.gang.id());
     } else if (withReplicas.remove(loss.gang.id())) {
       held.amend(loss.entry, loss.entry.inQueues());
-      queues.tellHeldPods(loss.entry);
+      queues.tellBlockedPods(loss.entry);
     }
   }
 

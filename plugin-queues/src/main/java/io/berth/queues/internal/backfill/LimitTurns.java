@@ -58,7 +58,7 @@ final class LimitTurns {
     if (own != null) {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
-    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head)
+    if (queues.nodeProvisionTime().isZero() || !queues.isBlockedAtBound(head)
         || deviceRules.get().isJobSizedByNode(head)) {
       return null;
     }

@@ -239,7 +239,7 @@ final class NewNodes {
       if (gang != null && seen.contains(gang)) {
         continue;
       }
-      boolean competes = !queues.isHeldAtBound(pod)
+      boolean competes = !queues.isBlockedAtBound(pod)
           && mayUseNode.computeIfAbsent(NodeNeeds.of(pod), needs -> nodes.stream().anyMatch(needs::areAllowedOn));
       WaitingJob job = competes ? waiting.jobOf(pod) : null;
       if (gang != null && competes) {

@@ -352,7 +352,7 @@ final class Turn {
     }
     if (!announced && !now.isBefore(announceAt)) {
       announced = true;
-      queues.tellHeldPods(requireNonNull(entry));
+      queues.tellBlockedPods(requireNonNull(entry));
     }
     return null;
   }
@@ -576,7 +576,7 @@ final class Turn {
     heldRoom.end(last, reason);
     withdrawNotice();
     if (announced) {
-      queues.tellHeldPods(last);
+      queues.tellBlockedPods(last);
     }
     handle.activator().activate(existingPods(last.view()));
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", last.view().job(), reason);

@@ -142,8 +142,7 @@ public final class BlockedByLimits implements QueueListener {
   }
 
   private Blocked line(PodInfo pod, QueuePod counted, Block block) {
-    return index.put(pod, ages.sinceIfInherited(pod), block, block.isOverBound()
-        ? gangs.inputsOfBlock(pod, counted) : null);
+    return index.put(pod, ages.sinceIfInherited(pod), block, block.isOverBound() ? gangs.inputsOfBlock(pod, counted) : null);
   }
 
   /** Takes blocked pods out of their lines until they are checked again. Starts no round. */

@@ -97,9 +97,7 @@ public final class QueuePreemption implements QueueSearch {
   public Optional<QueueSearch.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueSearch.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
-    return search(inventory, WaitingJob.ofPod(pod), possible,
-        new CycleTrials(handle, pod, dryRuns, newRefusers(), steps),
-        steps)
+    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, newRefusers(), steps), steps)
         .map(choice -> new QueueSearch.Found(choice.placed(), choice.victims(), List.of()));
   }
 

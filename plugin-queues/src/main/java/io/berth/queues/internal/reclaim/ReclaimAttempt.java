@@ -216,8 +216,7 @@ final class ReclaimAttempt {
     var unbounded = new ReclaimAttempt(shared, givers, starting, job, new Lifted(lifted.horizon, true), StepBudget.ofTask(queues));
     if (!freed.equals(all) && job.core().stream().allMatch(member -> refusalOf(member) == null)
         && unbounded.search(mixed, own, all) instanceof Found) {
-      shortcutCheck
-          .fail("pod " + job.head().key() + " is taken to free at most " + freed + ", but it can reclaim with more");
+      shortcutCheck.fail("pod " + job.head().key() + " is taken to free at most " + freed + ", but it can reclaim with more");
     }
   }
 

@@ -130,7 +130,6 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
     Stream<QueuePod> owners =
         waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed());
     return new ReclaimRound(shared, handle, services, steps.forNextJob(), (pod, reason) -> {})
-        .firstToTake(winners, AskingJob.allOf(owners, shared),
-            handle.timers().now().plus(SOON));
+        .firstToTake(winners, AskingJob.allOf(owners, shared), handle.timers().now().plus(SOON));
   }
 }

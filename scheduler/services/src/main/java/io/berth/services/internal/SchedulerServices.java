@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 
 /**
  * The parts that the engine and the built-in plugins of one scheduler share. A plugin fetches them in its factory, and gives each of its
- * classes the parts that it uses. For the scheduler's thread, unless a part states otherwise.
+ * classes the parts that it uses, or all if it needs many. For the scheduler's thread, unless a part states otherwise.
  *
  * <p>None of these parts opens a watch. A class that does, such as {@code ComingRoom} or {@code Storage}, is created on demand by its own
  * {@code of(handle)}, so that its kinds are required only by the plugins that ask for it.

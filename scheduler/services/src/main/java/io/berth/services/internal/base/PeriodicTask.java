@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** The implementation of {@link Handle#every}. Thread-safe. */
 public final class PeriodicTask implements Timers.Timer {
   private final Handle handle;
-  private final FitCheckLink fitCheck;
   private final Duration period;
   private final Runnable task;
   private Timers.@Nullable Timer next;
@@ -17,7 +16,6 @@ public final class PeriodicTask implements Timers.Timer {
 
   private PeriodicTask(Handle handle, Duration period, Runnable task) {
     this.handle = handle;
-    this.fitCheck = FitCheckLink.of(handle);
     this.period = period;
     this.task = task;
   }
@@ -41,7 +39,7 @@ public final class PeriodicTask implements Timers.Timer {
     if (cancelled || handle.planning().isClosed()) {
       return;
     }
-    if (handle.planning().isRunning() || fitCheck.isStarted()) {
+    if (handle.planning().isRunning() || FitCheckLink.of(handle).isStarted()) { // a look-up needs the scheduler's thread
       PluginExceptions.run("", "a periodic task", task);
     }
     scheduleNext();

@@ -4,8 +4,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A value that plugins provide while they are created. They are created in any order, so a class keeps this supplier, and reads it only
- * once the scheduler runs. It is neutral until a plugin provides a value, and fixed once all plugins exist. Any thread may read it.
+ * A value that plugins provide while they are created. They are created in any order, so a class keeps this supplier, and reads
+ * another plugin's value only once the scheduler runs. It is neutral until a plugin provides a value, and fixed once all plugins exist.
+ * Any thread may read it.
  */
 public final class LateBound<T> implements Supplier<T> {
   private final String name;

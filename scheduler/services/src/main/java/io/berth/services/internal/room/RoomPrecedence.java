@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  *       its queue, it also holds the room against other queues, which could not have preempted them. A borrower does not against an owner.
  * </ol>
  *
- * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with a
- * {@link ProfileRule}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to leave it that room.
- * Likewise, a higher priority of another queue ignores rule 5 on its node once its own victims have gone.
+ * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with
+ * {@link ProfileRule#PASSES_LATER_PREEMPTORS}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to
+ * leave it that room. Likewise, a higher priority of another queue ignores rule 5 on its node once its own victims have gone.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the

@@ -75,7 +75,7 @@ public final class Refusals {
       return null;
     }
 
-    /** Returns the plain words for the reason of a blocked pod's hold, or {@code null}. */
+    /** Returns the plain words for the reason why a pod is blocked, or {@code null}. */
     default @Nullable WaitText explainBlock(PodWait wait) {
       return null;
     }

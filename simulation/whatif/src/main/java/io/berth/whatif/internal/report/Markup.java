@@ -26,7 +26,7 @@ public final class Markup {
 
   /** Returns a template, style sheet or script. */
   public static String resource(String name) {
-    try (InputStream in = Markup.class.getResourceAsStream("/io/berth/app/page/" + name)) {
+    try (InputStream in = Markup.class.getResourceAsStream("/io/berth/whatif/internal/page/" + name)) {
       if (in == null) {
         throw new IllegalStateException("the jar has no " + name);
       }

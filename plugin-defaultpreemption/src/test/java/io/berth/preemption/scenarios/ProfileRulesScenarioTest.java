@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The switches for messages and for decisions. The cheapest victim hangs in Terminating on n1, and a dearer one runs on n2. */
-class ExtendedRoomRulesScenarioTest {
+class ProfileRulesScenarioTest {
   private static Scenario preemptionBesideHangingPod(Consumer<Handle> setSwitch) {
     return Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4")).strict()
         .using(DefaultPreemption.NAME, handle -> {
