@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 
 /** One run of a plan through the steps of the {@link StartCheck}, job after job. It turns their rejections into cuts. */
 final class FilterCheck {
-  private final Handle handle;
   private final Supplier<QueueRules> queueRules;
   private final CustomLimits limits;
   private final SearchFailures searchFailures;
@@ -48,7 +47,6 @@ final class FilterCheck {
   private final Set<String> admittedGangs = new HashSet<>();
 
   FilterCheck(Handle handle, SchedulerServices services, Trial trial, PlanSnapshot snapshot, Plan plan, Goal goal) {
-    this.handle = handle;
     this.queueRules = services.queueRules;
     this.limits = services.customLimits;
     this.searchFailures = services.searchFailures;

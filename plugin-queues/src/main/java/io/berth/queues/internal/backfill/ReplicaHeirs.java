@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, three replicas of two GPUs become two of three. The first new pod fills one place, and half of another.
  */
 final class ReplicaHeirs {
-  private final Handle handle;
   private final RoomControl room;
   private final PodControllers controllers;
   private final Vacancies vacancies;
@@ -32,7 +31,6 @@ final class ReplicaHeirs {
   private final VacancyMatcher matcher;
 
   ReplicaHeirs(Handle handle, RoomControl room, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher matcher) {
-    this.handle = handle;
     this.room = room;
     this.controllers = PodControllers.of(handle);
     this.vacancies = vacancies;
