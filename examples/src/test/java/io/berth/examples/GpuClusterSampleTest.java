@@ -18,7 +18,7 @@ final class GpuClusterSampleTest {
   void oneCallKeepsPodsWithinTheLimitOfTheirQueue() {
     Profile profile = DefaultProfile.builder("berth").enable(GpuCluster.NAME, GpuCluster.factory()).build();
 
-    Scenario.withNodes(node("n1").cpu("4")).strict().profile(unused -> profile.toBuilder())
+    Scenario.withNodes(node("n1").cpu("4")).strict().withProfile(profile)
         .with(KaiQueue.of("team", "").withLimit("cpu", 1000))
         .arrives(pod("large").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("2"))
         .arrives(pod("small").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("1"))

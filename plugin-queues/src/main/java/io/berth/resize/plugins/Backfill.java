@@ -14,7 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.PluginNames;
-import io.berth.queues.internal.backfill.BackfillArgs;
+import io.berth.queues.internal.backfill.BackfillOptions;
 import io.berth.queues.internal.backfill.BackfillQueueView;
 import io.berth.queues.internal.backfill.TurnsSetup;
 import io.berth.queues.internal.reasons.PlacementSurvey;
@@ -41,7 +41,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   /** The plugin's name in a profile. */
   public static final String NAME = PluginNames.BACKFILL;
 
-  private Backfill(Handle handle, BackfillArgs args) {
+  private Backfill(Handle handle, BackfillOptions args) {
     TurnsSetup.of(handle).addBackfill(handle, args);
     SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     PlacementSurvey.enableFor(handle);
@@ -50,6 +50,11 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   /** Returns the plugin's factory with default arguments. */
   public static PluginFactory factory() {
     return factory(Map.of());
+  }
+
+  /** Returns the plugin's factory with these arguments. */
+  public static PluginFactory factory(BackfillArgs args) {
+    return factory(args.values());
   }
 
   /**
@@ -61,7 +66,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
   public static PluginFactory factory(Map<String, ?> args) {
-    BackfillArgs read = BackfillArgs.read(args);
+    BackfillOptions read = BackfillOptions.read(args);
     boolean needsQueues = (args.containsKey("replicaHold") && !read.replicaHold().isZero())
         || (args.containsKey("newNodeHold") && !read.newNodeHold().isZero());
     return (FeatureFactory) handle -> {

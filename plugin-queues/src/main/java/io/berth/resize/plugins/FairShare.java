@@ -44,7 +44,7 @@ import io.berth.queues.internal.backfill.BackfillQueueView;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.BlockMessages;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
-import io.berth.queues.internal.reclaim.FairShareArgs;
+import io.berth.queues.internal.reclaim.FairShareOptions;
 import io.berth.queues.internal.reclaim.SharedFairShare;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
@@ -121,7 +121,7 @@ public final class FairShare
   private final SchedulerQueues queues;
   private final QueueAccounting accounting;
 
-  private FairShare(Handle handle, FairShareArgs args) {
+  private FairShare(Handle handle, FairShareOptions args) {
     this.handle = handle;
     SchedulerServices services = SchedulerServices.of(handle);
     this.protectionEnds = services.protectionEnds;
@@ -141,6 +141,11 @@ public final class FairShare
     return factory(Map.of());
   }
 
+  /** Returns the plugin's factory with these arguments. */
+  public static PluginFactory factory(FairShareArgs args) {
+    return factory(args.values());
+  }
+
   /**
    * Returns the plugin's factory. The arguments are {@code reclaim}, {@code reclaimPolicy}, {@code defaultReclaimMinRuntime},
    * {@code defaultPreemptMinRuntime}, {@code queuePriorityInQuotaReclaim}, {@code reclaimerSaturationMultiplier}, {@code usageWindow},
@@ -150,7 +155,7 @@ public final class FairShare
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
   public static PluginFactory factory(Map<String, ?> args) {
-    FairShareArgs read = FairShareArgs.read(args);
+    FairShareOptions read = FairShareOptions.read(args);
     return handle -> new FairShare(handle, read);
   }
 

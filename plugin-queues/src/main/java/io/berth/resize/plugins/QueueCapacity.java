@@ -50,7 +50,7 @@ import io.berth.queues.internal.limits.Limits;
 import io.berth.queues.internal.reasons.BlockMessages;
 import io.berth.queues.internal.reasons.PlacementSurvey;
 import io.berth.queues.internal.reasons.TurnNotice;
-import io.berth.queues.internal.reclaim.FairShareArgs;
+import io.berth.queues.internal.reclaim.FairShareOptions;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Block;
@@ -208,6 +208,11 @@ public final class QueueCapacity
     return factory(Map.of());
   }
 
+  /** Returns the plugin's factory with these arguments. */
+  public static PluginFactory factory(QueueCapacityArgs args) {
+    return factory(args.values());
+  }
+
   /**
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
    * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code extraResources} (see
@@ -222,7 +227,7 @@ public final class QueueCapacity
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
     var factory = new Factory(reader.bool("writeQueueStatus", false), statusInterval(reader), reader.bool("foldReports", true),
-        reader.bool("preemptAtLimit", true), FairShareArgs.duration(reader, "nodeProvisionTime", Duration.ZERO), rules(reader));
+        reader.bool("preemptAtLimit", true), FairShareOptions.duration(reader, "nodeProvisionTime", Duration.ZERO), rules(reader));
     reader.finish();
     return factory;
   }

@@ -197,14 +197,27 @@ public final class Scenario {
     if (profiles.isEmpty()) {
       throw new IllegalArgumentException("the configuration has no profile");
     }
-    settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
-        .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
-            + "Give it after that call, or register it with the configuration's plugins."));
-    settings = settings.withProfile(profiles.get(0)).withOptions(withEarlierTestOptions(configuration.options()));
-    furtherProfiles = profiles.subList(1, profiles.size());
-    settings = settings.withGates(configuration.gates());
+    replaceProfiles(profiles, "withConfiguration", "register it with the configuration's plugins");
+    settings = settings.withOptions(withEarlierTestOptions(configuration.options())).withGates(configuration.gates());
     givenGates.forEach((feature, enabled) -> settings = settings.withGates(settings.gates().with(feature, enabled)));
     return this;
+  }
+
+  /**
+   * Replaces all profiles with this one, such as the profile of your application. It serves the pods that have its {@code schedulerName}.
+   * Later calls of {@code using}, {@code without} and {@code profile} change it. Plugins of earlier calls are dropped, with a warning.
+   */
+  public Scenario withProfile(Profile profile) {
+    replaceProfiles(List.of(profile), "withProfile", "enable it in the profile");
+    return this;
+  }
+
+  private void replaceProfiles(List<Profile> profiles, String method, String remedy) {
+    settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
+        .forEach(plugin -> PluginFaults.warn(
+            method + " drops plugin " + plugin.name() + " as it was given before. Give it after that call, or " + remedy + "."));
+    settings = settings.withProfile(profiles.get(0));
+    furtherProfiles = profiles.subList(1, profiles.size());
   }
 
   /** A file has no field for these two options, so its defaults must not replace what the test has set. */

@@ -203,6 +203,11 @@ public final class WhatIf {
     });
   }
 
+  /** Returns a copy whose scheduler has only this profile. It serves the pods that have the profile's {@code schedulerName}. */
+  public WhatIf withProfile(Profile profile) {
+    return withConfiguration(SchedulerConfiguration.of(profile));
+  }
+
   /** Returns a copy with this plugin in each profile. The factory is called for each scheduler; one question may create several. */
   public WhatIf withPlugin(String name, PluginFactory factory) {
     return withProfiles(profile -> profile.enable(name, factory));

@@ -47,7 +47,7 @@ final class ConfigurationFile {
     return null;
   }
 
-  private static Source inMemory(String name, String text) {
+  static Source inMemory(String name, String text) {
     return new Source(name, 0, true, () -> new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

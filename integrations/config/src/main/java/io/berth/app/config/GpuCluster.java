@@ -8,9 +8,12 @@ import io.berth.framework.Profile.EnabledPlugin;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.FeatureFactory;
 import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.BackfillArgs;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.FairShareArgs;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.QueueCapacityArgs;
 import io.berth.resize.plugins.StaleGangEviction;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,6 +45,11 @@ public final class GpuCluster {
   /** Returns the factory without further arguments. */
   public static PluginFactory factory() {
     return factory(Map.of());
+  }
+
+  /** Returns the factory with these arguments. {@code writeQueueStatus} is true unless they set it. */
+  public static PluginFactory factory(QueueCapacityArgs queues, FairShareArgs fairShare, BackfillArgs backfill) {
+    return factory(Map.of(QueueCapacity.NAME, queues.values(), FairShare.NAME, fairShare.values(), Backfill.NAME, backfill.values()));
   }
 
   /**

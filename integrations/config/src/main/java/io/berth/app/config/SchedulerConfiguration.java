@@ -18,6 +18,7 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.scheduler.SchedulerSettings;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +26,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +44,10 @@ import org.slf4j.LoggerFactory;
  * SchedulerConfiguration configuration = SchedulerConfiguration.load(Path.of("custom-scheduler/licences.yaml"), plugins);
  * }</pre>
  *
- * <p>Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}, or pass it to {@code Scenario.withConfiguration}. A file has no
- * feature gates; set them with {@link #withGates}. With {@code leaderElect: true}, build the scheduler on the cluster of a
- * {@code LeaderElection}.
+ * <p>It can also come from {@linkplain #loadResource(String) a resource}, from {@linkplain #parse(String) text}, or from
+ * {@linkplain #of profiles}. Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}, or pass it to {@code withConfiguration}
+ * of {@code Scenario} or {@code WhatIf}. A file has no feature gates; set them with {@link #withGates}. With {@code leaderElect: true},
+ * build the scheduler on the cluster of a {@code LeaderElection}.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.38.0-rc.0.
  *
@@ -71,6 +75,15 @@ public record SchedulerConfiguration(
     profiles = LoadedProfiles.copyOf(profiles, LoadedProfiles.processOf(profiles));
   }
 
+  /** Returns the configuration of these profiles, with upstream's defaults for all other settings. */
+  public static SchedulerConfiguration of(Profile first, Profile... more) {
+    return ofProfiles(Stream.concat(Stream.of(first), Stream.of(more)).toList());
+  }
+
+  private static SchedulerConfiguration ofProfiles(List<Profile> profiles) {
+    return new SchedulerConfiguration(profiles, 0, Duration.ofSeconds(1), Duration.ofSeconds(10), FeatureGates.defaults());
+  }
+
   /** What upstream does without a file: the default profile for each of these scheduler names. */
   public static SchedulerConfiguration ofDefaults(List<String> schedulerNames) {
     return ofDefaults(schedulerNames, PluginRegistry.builtIn());
@@ -86,8 +99,7 @@ public record SchedulerConfiguration(
     plugins.droppedRules(profiles).stream().findFirst().ifPresent(fault -> {
       throw new IllegalArgumentException(fault);
     });
-    return new SchedulerConfiguration(
-        profiles, 0, Duration.ofSeconds(1), Duration.ofSeconds(10), FeatureGates.defaults());
+    return ofProfiles(profiles);
   }
 
   /**
@@ -103,6 +115,40 @@ public record SchedulerConfiguration(
 
   /** Reads a file that may name any plugin of the registry, as {@link #load(Path)} does. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins) {
+    return load(source(file), plugins);
+  }
+
+  /**
+   * Reads a resource of the class path, as {@link #load(Path)} reads a file.
+   *
+   * @param name the path from the root of the class path, such as {@code scheduler.yaml}; the thread's context class loader finds it
+   */
+  public static SchedulerConfiguration loadResource(String name) {
+    return loadResource(name, PluginRegistry.builtIn());
+  }
+
+  /** Reads a resource that may name any plugin of the registry, as {@link #loadResource(String)} does. */
+  public static SchedulerConfiguration loadResource(String name, PluginRegistry plugins) {
+    ClassLoader loader =
+        Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(), SchedulerConfiguration.class.getClassLoader());
+    URL resource = loader.getResource(name.replaceFirst("^/", ""));
+    if (resource == null) {
+      throw new IllegalArgumentException(name + ": is not on the class path; give its path below src/main/resources");
+    }
+    return load(new Source(name, 0, true, resource::openStream), plugins);
+  }
+
+  /** Reads YAML or JSON, as {@link #load(Path)} reads a file. */
+  public static SchedulerConfiguration parse(String text) {
+    return parse(text, PluginRegistry.builtIn());
+  }
+
+  /** Reads text that may name any plugin of the registry, as {@link #parse(String)} does. */
+  public static SchedulerConfiguration parse(String text, PluginRegistry plugins) {
+    return load(ConfigurationFile.inMemory("text", text), plugins);
+  }
+
+  private static SchedulerConfiguration load(Source file, PluginRegistry plugins) {
     List<String> later = new ArrayList<>();
     SchedulerConfiguration loaded =
         load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning), later::add);
@@ -111,16 +157,33 @@ public record SchedulerConfiguration(
 
   /** As {@link #load(Path, PluginRegistry)}, but passes all warnings to the consumer at once, and logs none later. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins, Consumer<String> warnings) {
-    return load(file, plugins, warnings, warnings);
+    return load(source(file), plugins, warnings, warnings);
   }
 
   /** As {@link #load(Path, PluginRegistry, Consumer)}, without the warnings about a process on a real cluster, which a scenario is not. */
   public static SchedulerConfiguration loadForScenario(Path file, PluginRegistry plugins, Consumer<String> warnings) {
-    return load(file, plugins, warnings, warning -> {});
+    return load(source(file), plugins, warnings, warning -> {});
+  }
+
+  private static Source source(Path file) {
+    var problems = new Problems();
+    Source source = source(file, problems);
+    if (source == null) {
+      throw new IllegalArgumentException(String.join("\n", problems.errors()));
+    }
+    return source;
+  }
+
+  private static @Nullable Source source(Path file, Problems problems) {
+    if (!Files.exists(file)) {
+      problems.error(Problem.ofFile(file.toString(), "does not exist", "check the spelling"));
+      return null;
+    }
+    return new Source(file.toString(), 0, true, () -> Files.newInputStream(file));
   }
 
   private static SchedulerConfiguration load(
-      Path file, PluginRegistry plugins, Consumer<String> warnings, Consumer<String> processWarnings) {
+      Source file, PluginRegistry plugins, Consumer<String> warnings, Consumer<String> processWarnings) {
     var problems = new Problems();
     List<String> ignored = new ArrayList<>();
     SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(process.warningsForLibrary()),
@@ -129,8 +192,8 @@ public record SchedulerConfiguration(
       throw new IllegalArgumentException(String.join("\n", problems.errors()));
     }
     problems.warnings().forEach(warnings);
-    ignored.forEach(warning -> processWarnings.accept(file + ": " + warning));
-    plugins.droppedPlugins(configuration.profiles).forEach(warning -> warnings.accept(file + ": " + warning));
+    ignored.forEach(warning -> processWarnings.accept(file.name() + ": " + warning));
+    plugins.droppedPlugins(configuration.profiles).forEach(warning -> warnings.accept(file.name() + ": " + warning));
     return configuration;
   }
 
@@ -142,14 +205,12 @@ public record SchedulerConfiguration(
   /** As {@link #read(Path, PluginRegistry, Problems)}, and passes the process settings of a valid file to {@code process}. */
   static @Nullable SchedulerConfiguration read(
       Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
-    return read(file, plugins, problems, process, new UnknownParts(false, UnknownParts.FOR_COMMANDS));
+    return read(source(file, problems), plugins, problems, process, new UnknownParts(false, UnknownParts.FOR_COMMANDS));
   }
 
   private static @Nullable SchedulerConfiguration read(
-      Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process, UnknownParts unknown) {
-    var source = new Source(file.toString(), 0, true, () -> Files.newInputStream(file));
-    if (!Files.exists(file)) {
-      problems.error(Problem.ofFile(file.toString(), "does not exist", "check the spelling"));
+      @Nullable Source source, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process, UnknownParts unknown) {
+    if (source == null) {
       return null;
     }
     Map<String, Object> tree = ConfigurationFile.read(source, problems);
@@ -157,14 +218,14 @@ public record SchedulerConfiguration(
       return null;
     }
     if (!tree.containsKey("kind") && (tree.get("config") instanceof Map || tree.containsKey("gpuCluster"))) {
-      problems.error(Problem.ofFile(file.toString(), "looks like values for the Helm chart",
+      problems.error(Problem.ofFile(source.name(), "looks like values for the Helm chart",
           "pass the part under config, with its apiVersion and kind; gpuCluster stands for the plugin " + GpuCluster.NAME));
       return null;
     }
     try {
-      return of(file.toString(), tree, plugins, problems, process, unknown);
+      return ofTree(source.name(), tree, plugins, problems, process, unknown);
     } catch (InvalidArgsException e) {
-      e.problems().forEach(p -> problems.error(Problem.ofFile(file.toString(), p, "")));
+      e.problems().forEach(p -> problems.error(Problem.ofFile(source.name(), p, "")));
       return null;
     }
   }
@@ -178,12 +239,12 @@ public record SchedulerConfiguration(
   public static @Nullable SchedulerConfiguration readSkippingUnknown(
       Path file, PluginRegistry plugins, Problems problems, Consumer<String> skipped) {
     var unknown = new UnknownParts(true, UnknownParts.FOR_COMMANDS);
-    SchedulerConfiguration configuration = read(file, plugins, problems, unused -> {}, unknown);
+    SchedulerConfiguration configuration = read(source(file, problems), plugins, problems, unused -> {}, unknown);
     unknown.skipped().forEach(skipped);
     return configuration;
   }
 
-  private static SchedulerConfiguration of(String file, Map<String, Object> whole, PluginRegistry plugins, Problems problems,
+  private static SchedulerConfiguration ofTree(String file, Map<String, Object> whole, PluginRegistry plugins, Problems problems,
       Consumer<ProcessSettings> process, UnknownParts unknown) {
     var tree = new LinkedHashMap<>(whole);
     if (tree.getOrDefault("profiles", List.of()).equals(List.of())) {

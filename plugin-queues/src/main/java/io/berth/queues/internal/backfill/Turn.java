@@ -126,7 +126,7 @@ final class Turn {
   }
 
   /** The services that all turns of a scheduler share. */
-  record Parts(Handle handle, SchedulerServices services, BackfillArgs args, PodEnds ends, BackfillQueueView queues,
+  record Parts(Handle handle, SchedulerServices services, BackfillOptions args, PodEnds ends, BackfillQueueView queues,
       TurnObstacles obstacles, GangMemberHolds memberHolds, LaterPods laterPods) {
     /** Returns how long an obstacle is sat out. An awaited gang that ends member by member keeps their room for a while. */
     Duration patience() {

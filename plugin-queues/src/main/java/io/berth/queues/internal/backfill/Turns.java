@@ -73,7 +73,7 @@ final class Turns implements HeldRoom.TurnGiver {
 
   private final Handle handle;
   private final LoopFailures loopFailures;
-  private final BackfillArgs args;
+  private final BackfillOptions args;
   /** The profiles whose pods get holds for lost members, replicas and new nodes. */
   private final Set<String> profiles;
   private final BackfillQueueView queues;
@@ -106,7 +106,7 @@ final class Turns implements HeldRoom.TurnGiver {
   }
 
   /** Serves these profiles. Only the jobs of the second set get turns. */
-  Turns(Handle handle, SchedulerServices services, BackfillArgs args, Set<String> profiles, Set<String> withTurns) {
+  Turns(Handle handle, SchedulerServices services, BackfillOptions args, Set<String> profiles, Set<String> withTurns) {
     this.handle = handle;
     this.loopFailures = services.loopFailures;
     this.args = args;

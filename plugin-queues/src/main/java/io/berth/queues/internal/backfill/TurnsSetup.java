@@ -23,7 +23,7 @@ public final class TurnsSetup {
   private final Set<String> withHolds = new HashSet<>();
   private final Set<String> withTurns = new HashSet<>();
   private Handle handle;
-  private BackfillArgs args = BackfillArgs.read(Map.of());
+  private BackfillOptions args = BackfillOptions.read(Map.of());
 
   /** The holds reject pods in the name of {@code Backfill}, also where no profile has that plugin. */
   private record HoldRejections(String name, RejectionKind rejectionKind) implements RejectionSource, BuiltInPlugin {}
@@ -52,7 +52,7 @@ public final class TurnsSetup {
    *
    * @throws IllegalArgumentException if an earlier profile has other arguments
    */
-  public void addBackfill(Handle profile, BackfillArgs own) {
+  public void addBackfill(Handle profile, BackfillOptions own) {
     if (withTurns.isEmpty()) {
       handle = profile;
       args = own;

@@ -25,7 +25,7 @@ final class PoolShares {
   /** The total for the next division. */
   private ShareAmounts recordedTotal = ShareAmounts.ZERO;
 
-  PoolShares(FairShareArgs args, Instant start, Runnable onNewAllocation) {
+  PoolShares(FairShareOptions args, Instant start, Runnable onNewAllocation) {
     k = args.kValue();
     history = args.usageWindow().isZero() ? null : new UsageHistory(args.usageWindow(), start, onNewAllocation);
   }

@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 /** The fair-share state of one scheduler, shared by all profiles. It follows the cluster, and after a change divides and reclaims. */
 public final class SharedFairShare implements QueueListener, ShareRules {
 
-  public final FairShareArgs args;
+  public final FairShareOptions args;
   public final SchedulerQueues queues;
   public final Limits limits;
   public final Shares shares;
@@ -109,7 +109,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
     }
   }
 
-  public SharedFairShare(Handle handle, SchedulerServices services, SchedulerQueues queues, FairShareArgs args,
+  public SharedFairShare(Handle handle, SchedulerServices services, SchedulerQueues queues, FairShareOptions args,
       Function<ReclaimChoice, Reclaim> publicView) {
     this.publicView = publicView;
     this.handle = handle;

@@ -47,7 +47,7 @@ public final class Shares {
   private final Vacancies vacancies;
   private final JobRoomInQueues jobRoom;
   private final NodePools nodePools;
-  private final FairShareArgs args;
+  private final FairShareOptions args;
   private final Runnable onNewAllocation;
   private final Map<String, PoolShares> pools = new TreeMap<>();
   private Map<String, QueueShare> byName = Map.of();
@@ -55,7 +55,7 @@ public final class Shares {
   private boolean queuesEdited;
   private boolean hasNewInputs;
 
-  Shares(SchedulerQueues queues, FairShareArgs args, Instant start, Runnable onNewAllocation) {
+  Shares(SchedulerQueues queues, FairShareOptions args, Instant start, Runnable onNewAllocation) {
     this.args = args;
     this.onNewAllocation = onNewAllocation;
     tree = queues.accounting().tree();

@@ -16,7 +16,7 @@ import java.util.Map;
  * @param savesWork whether loans evict only pods that lose little, and the victims are those that lose least; see {@link LostWork}
  * @param serversOverrideProtection whether an earned protection yields to a server without other victims; see {@link ReclaimOffer}
  */
-public record FairShareArgs(
+public record FairShareOptions(
     boolean reclaim,
     boolean savesWork,
     Duration defaultReclaimMinRuntime,
@@ -32,9 +32,9 @@ public record FairShareArgs(
   private static final String LEAST_LOST_WORK = "leastLostWork";
   private static final Duration MIN_RUNTIME = Duration.ofMinutes(2);
 
-  public static FairShareArgs read(Map<String, ?> values) {
+  public static FairShareOptions read(Map<String, ?> values) {
     ArgsReader reader = ArgsReader.of(PluginNames.FAIR_SHARE + "Args", values);
-    var args = new FairShareArgs(
+    var args = new FairShareOptions(
         reader.bool("reclaim", true),
         savesWork(reader),
         duration(reader, "defaultReclaimMinRuntime", MIN_RUNTIME),
@@ -65,8 +65,7 @@ public record FairShareArgs(
   public static Duration duration(ArgsReader reader, String field, Duration otherwise) {
     Duration duration = requireNonNullElse(reader.duration(field), otherwise);
     if (duration.isNegative()) {
-      reader.problems().add(reader.path(field),
-          "is \"" + reader.string(field) + "\", which is negative; use a duration such as 90s or 24h");
+      reader.problems().add(reader.path(field), "is negative; use a duration such as 90s or 24h");
       return otherwise;
     }
     return duration;
