@@ -1,5 +1,5 @@
 /**
- * The {@code berth} command.
+ * The {@code berth} command, and the scheduler of {@code berth run} for an application.
  *
  * <p>Artifact: {@code io.berth:berth-app}
  */

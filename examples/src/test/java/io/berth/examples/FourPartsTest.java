@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 final class FourPartsTest {
   private final VirtualTime time = VirtualTime.create();
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).admission(true).build();
-  private final Scheduler scheduler = FourParts.scheduler(cluster).singleThreaded(time, time.executor()).build();
+  private final Scheduler scheduler =
+      Scheduler.builder().cluster(cluster).profile(FourParts.profile()).singleThreaded(time, time.executor()).build();
 
   @BeforeEach
   void start() {

@@ -44,15 +44,11 @@ import org.jspecify.annotations.Nullable;
  * the API server. Writes to one object are made in the order in which they were asked for, each after the one before it has its
  * answer. Every request has a time limit, and a watch that fails {@linkplain EventSink#interrupted notifies} its sink.
  *
- * <p>Wrap a fabric8 client, and give the result to the builder of a scheduler or a fit check. Here, {@code scheduler} is your own method
- * that returns such a builder:
+ * <p>Wrap a fabric8 client, and give the result to the builder of a scheduler or a fit check. {@code SchedulerService} in {@code berth-app}
+ * does that for a scheduler, and adds leader election.
  *
  * <pre>{@code
- * try (var client = new KubernetesClientBuilder().build();
- *     var scheduler = scheduler(Fabric8Cluster.of(client)).build()) {
- *   scheduler.start();
- *   Thread.currentThread().join();
- * }
+ * FitCheck check = FitCheck.builder().profile(DefaultProfile.profile()).follow(Fabric8Cluster.of(client));
  * }</pre>
  *
  * <p>As in client-go, a request is repeated when the server answers with {@code Retry-After}, a status patch also after a server error, and

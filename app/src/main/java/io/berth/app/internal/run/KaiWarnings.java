@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The warnings of {@code berth run} about what only KAI-Scheduler does: its own scheduling, and handing out fractions of GPUs. */
-final class KaiWarnings implements SchedulingObserver {
+/** The warnings about what only KAI-Scheduler does: its own scheduling, and handing out fractions of GPUs. */
+public final class KaiWarnings implements SchedulingObserver {
   private static final String API = "/apis/kai.scheduler/v1";
 
   private final Consumer<String> log;
   private boolean warnedOfFractions;
 
-  KaiWarnings(Consumer<String> log) {
+  public KaiWarnings(Consumer<String> log) {
     this.log = log;
   }
 
@@ -36,7 +36,7 @@ final class KaiWarnings implements SchedulingObserver {
   }
 
   /** Returns whether KAI's scheduler would take pods of these profiles: those with its name, and those that name a PodGroup. */
-  static boolean competesWithKai(List<Profile> profiles) {
+  public static boolean competesWithKai(List<Profile> profiles) {
     return profiles.stream().anyMatch(profile -> profile.schedulerName().equals("kai-scheduler")
         || profile.plugins().stream().anyMatch(plugin -> plugin.name().equals(QueueCapacity.NAME)));
   }
@@ -46,7 +46,7 @@ final class KaiWarnings implements SchedulingObserver {
    *
    * @param get returns the body at a path of the API server, or {@code null} if it is not found
    */
-  void checkInstallation(Function<String, @Nullable String> get) {
+  public void checkInstallation(Function<String, @Nullable String> get) {
     String evidence = evidence(get);
     if (evidence != null) {
       log.accept("KAI's scheduler appears to be installed (" + evidence + "). It places and evicts every pod that names a PodGroup, "

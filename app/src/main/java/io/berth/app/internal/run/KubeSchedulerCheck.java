@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The check at the start for a kube-scheduler that places the same pods. It counts as running for a minute after renewing its Lease. */
-final class KubeSchedulerCheck {
+public final class KubeSchedulerCheck {
+  /** The end of each message. */
+  static final String OR_RENAME = ", or choose another scheduler name";
+
   private static final String NAME = Profile.DEFAULT_SCHEDULER_NAME;
   private static final String LEASE = "kube-system/kube-scheduler";
   private static final Duration RECENT = Duration.ofMinutes(1);
@@ -28,27 +31,26 @@ final class KubeSchedulerCheck {
    * @param named whether the user has chosen the names of the profiles
    * @throws UnusableException if kube-scheduler runs or its Lease cannot be read, and the profile has its name only by default
    */
-  static Optional<String> run(KubernetesClient client, List<Profile> profiles, boolean named, @Nullable LeaseOptions own, Instant now)
-      throws UnusableException {
+  public static Optional<String> run(
+      KubernetesClient client, List<Profile> profiles, boolean named, @Nullable LeaseOptions own, Instant now) throws UnusableException {
     if (profiles.stream().noneMatch(profile -> profile.schedulerName().equals(NAME)) || LEASE.equals(String.valueOf(own))) {
       return Optional.empty();
     }
     Optional<String> conflict;
     try {
       conflict = holder(client, now).map(holder -> holder + " holds the Lease " + LEASE + ", so kube-scheduler is running. Two schedulers "
-          + "that place the pods of " + NAME + " can overfill nodes; choose another name with --scheduler-name or in --config");
+          + "that place the pods of " + NAME + " can overfill nodes; stop kube-scheduler");
     } catch (KubernetesClientException | DateTimeParseException unreadable) {
       if (named) {
         return Optional.empty();
       }
       throw new UnusableException("the Lease " + LEASE + " cannot be read, so kube-scheduler may be placing the pods of " + NAME
-          + " too; check the connection and grant get on that Lease, or choose a name with --scheduler-name or in --config: "
-          + unreadable.getMessage());
+          + " too (" + unreadable.getMessage() + "); check the connection and grant get on that Lease" + OR_RENAME);
     }
     if (conflict.isPresent() && !named) {
-      throw new UnusableException(conflict.get() + ", or stop kube-scheduler and wait a minute");
+      throw new UnusableException(conflict.get() + " and wait a minute" + OR_RENAME);
     }
-    return conflict.map(text -> text + ", or stop kube-scheduler");
+    return conflict.map(text -> text + OR_RENAME);
   }
 
   private static Optional<String> holder(KubernetesClient client, Instant now) {

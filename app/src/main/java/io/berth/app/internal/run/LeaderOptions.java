@@ -1,8 +1,8 @@
 package io.berth.app.internal.run;
 
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.LeaderElectionSettings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,34 +29,11 @@ final class LeaderOptions {
       description = "The namespace of the Lease (default: leaderElection.resourceNamespace, else kube-system).")
   private @Nullable String namespace;
 
-  /** Returns the Lease to compete for, or {@code null} if there is no election. */
-  @Nullable LeaseOptions lease(LeaderElectionSettings file, String firstProfile) throws UnusableException {
-    if (!(elect == null ? file.leaderElect().orElse(true) : elect)) {
-      return null;
-    }
-    try {
-      return LeaseOptions.of(namespace(file), name(file, firstProfile))
-          .withTimes(file.leaseDuration().orElse(LeaseOptions.DEFAULT_LEASE_DURATION),
-              file.renewDeadline().orElse(LeaseOptions.DEFAULT_RENEW_DEADLINE),
-              file.retryPeriod().orElse(LeaseOptions.DEFAULT_RETRY_PERIOD));
-    } catch (IllegalArgumentException e) {
-      throw new UnusableException("leaderElection: " + e.getMessage());
-    }
+  boolean elects(SchedulerConfiguration configuration) {
+    return elect == null ? Leadership.elects(configuration) : elect;
   }
 
-  /** The ConfigMap of the stored state. */
-  record StateName(String namespace, String name) {}
-
-  /** Returns where the state is stored. It is named after the Lease, also if there is no election. */
-  StateName stateName(LeaderElectionSettings file, String firstProfile) {
-    return new StateName(namespace(file), name(file, firstProfile) + "-state");
-  }
-
-  private String namespace(LeaderElectionSettings file) {
-    return namespace == null ? file.resourceNamespace().orElse("kube-system") : namespace;
-  }
-
-  private String name(LeaderElectionSettings file, String firstProfile) {
-    return name == null ? file.resourceName().orElse(firstProfile) : name;
+  LeaseOptions lease(SchedulerConfiguration configuration) throws UnusableException {
+    return Leadership.leaseOf(configuration, namespace, name, elects(configuration));
   }
 }

@@ -1,81 +1,102 @@
 package io.berth.app.internal.run;
 
+import io.berth.app.config.SchedulerConfiguration;
+import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.cluster.LeaderElection;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.LeaderElectionSettings;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.cluster.Cluster;
 import io.berth.scheduler.Scheduler;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process's part in a leader election: its scheduler stands by until it is elected, and the process ends when the Lease is lost. */
-final class Leadership {
+/** A replica's part in a leader election: its scheduler stands by until it is elected. */
+public final class Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
   private static final long RELEASE_SECONDS = 5;
 
   private final LeaseOptions lease;
   private final LeaderElection election;
   private final boolean delayCache;
-  private volatile @Nullable String unusable;
-  private volatile @Nullable String lost;
 
-  Leadership(Fabric8Cluster cluster, LeaseOptions lease, boolean delayCache, MeterRegistry registry) {
+  public Leadership(Fabric8Cluster cluster, LeaseOptions lease, boolean delayCache, MicrometerSchedulerMetrics metrics) {
     this.lease = lease;
     this.delayCache = delayCache;
     this.election = LeaderElection.of(cluster, lease);
-    registerGauge(lease.name(), election::isLeader, registry);
+    registerGauge(lease.name(), election::isLeader, metrics);
   }
 
-  static void registerGauge(String leaseName, BooleanSupplier isLeader, MeterRegistry registry) {
-    Gauge.builder("leader_election_master_status", () -> isLeader.getAsBoolean() ? 1 : 0).tag("name", leaseName)
-        .description("1 while this process holds the Lease of this name, else 0.").register(registry);
+  /**
+   * Returns the Lease of a configuration. Without an election it only names the stored state, so its times are not checked.
+   *
+   * @param namespace overrides the file's, if given
+   * @param name overrides the file's, if given
+   */
+  public static LeaseOptions leaseOf(SchedulerConfiguration configuration, @Nullable String namespace, @Nullable String name, boolean elects)
+      throws UnusableException {
+    LeaderElectionSettings file = ProcessSettings.of(configuration).leaderElection();
+    try {
+      LeaseOptions lease = LeaseOptions.of(namespace == null ? file.resourceNamespace().orElse("kube-system") : namespace,
+          name == null ? file.resourceName().orElse(configuration.profiles().get(0).schedulerName()) : name);
+      return !elects ? lease : lease.withTimes(file.leaseDuration().orElse(LeaseOptions.DEFAULT_LEASE_DURATION),
+          file.renewDeadline().orElse(LeaseOptions.DEFAULT_RENEW_DEADLINE), file.retryPeriod().orElse(LeaseOptions.DEFAULT_RETRY_PERIOD));
+    } catch (IllegalArgumentException e) {
+      throw new UnusableException("leaderElection: " + e.getMessage());
+    }
   }
 
-  Cluster cluster() {
+  /** Returns whether the configuration asks for an election. As in kube-scheduler, that is the default. */
+  public static boolean elects(SchedulerConfiguration configuration) {
+    return ProcessSettings.of(configuration).leaderElection().leaderElect().orElse(true);
+  }
+
+  static void registerGauge(String leaseName, BooleanSupplier isLeader, MicrometerSchedulerMetrics metrics) {
+    metrics.sampledGauge("leader_election_master_status", "1 while this process holds the Lease of this name, else 0.",
+        () -> isLeader.getAsBoolean() ? 1 : 0, "name", leaseName);
+  }
+
+  public Cluster cluster() {
     return election.cluster();
   }
 
-  void start(Scheduler scheduler) {
+  public boolean isLeader() {
+    return election.isLeader();
+  }
+
+  /** Starts to compete. The listener is called when the Lease is lost or cannot be used; only its first call has the cause. */
+  public void start(Scheduler scheduler, Consumer<Exception> onFailure) {
     if (!delayCache) {
       scheduler.startStandby();
     }
     LOG.info("standing by for the Lease {} as {}", lease, lease.identity());
-    election.lost().thenAccept(cause -> lost = cause);
+    election.lost().thenAccept(cause -> onFailure.accept(new IllegalStateException("no longer the leader: " + cause)));
     election.elected().whenComplete((nothing, failure) -> {
       if (failure == null) {
         LOG.info("leading: this process holds the Lease {}", lease);
         scheduler.start();
       } else {
-        unusable = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+        onFailure.accept(new UnusableException(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
       }
     });
     election.start();
   }
 
   /** Returns why the process is not ready. A standby that opens its watches only when it is elected is ready without them. */
-  Optional<String> notReadyReason(Scheduler scheduler) {
+  public Optional<String> notReadyReason(Scheduler scheduler) {
     return delayCache && !election.isLeader() ? Optional.empty() : election.notReadyReason().or(scheduler::notReadyReason);
   }
 
-  /** Returns how the Lease was lost, if it was. */
-  Optional<String> loss() throws UnusableException {
-    String problem = unusable;
-    if (problem != null && lost == null) {
-      throw new UnusableException(problem + ", or make sure that only one process runs and pass --leader-elect=false");
-    }
-    return Optional.ofNullable(lost);
-  }
-
   /** Gives the Lease back. Call it only when no write is in flight. */
-  void release() {
+  public void release() {
     election.release().toCompletableFuture().completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS).join();
   }
 }

@@ -9,7 +9,6 @@ import io.berth.app.internal.Output;
 import io.berth.app.internal.server.LogOptions;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.ConfigurationAccess;
 import io.berth.config.internal.FeatureGatesOption;
 import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.Profile;
@@ -96,7 +95,6 @@ public final class RunCommand implements Callable<Integer> {
 
   private Console console;
   private final PluginRegistry plugins;
-  private ProcessSettings process = ProcessSettings.DEFAULT;
 
   /** Creates the command with these plugins. */
   public RunCommand(Console console, PluginRegistry plugins) {
@@ -127,7 +125,7 @@ public final class RunCommand implements Callable<Integer> {
   private int check(SchedulerConfiguration configuration) {
     preBindTimeout();
     try {
-      lease(configuration);
+      leader.lease(configuration);
       World.watching(configuration).close();
     } catch (UnusableException | IllegalArgumentException e) {
       console.err().println(ControlCharacters.escapeLine("error: " + Objects.toString(config, "the default profile") + ": " + e.getMessage()));
@@ -138,14 +136,10 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    var state = leader.stateName(process.leaderElection(), configuration.profiles().get(0).schedulerName());
-    boolean named = !schedulerNames.isEmpty() || process.namesScheduler();
-    try (RunningScheduler running = RunningScheduler.start(
-        configuration, named, preBindTimeout(), kubeconfig, process, lease(configuration), state, serving.endpoint(spec))) {
+    try (RunningScheduler running = start(configuration)) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
-        String problem = running.lostLease().map(loss -> "no longer the leader: " + loss)
-            .or(() -> running.end().map(end -> "lost the cluster: " + end)).orElse(null);
+        String problem = running.end().orElse(null);
         if (problem != null) {
           say(problem);
           return ExitCodes.FAILED;
@@ -159,8 +153,13 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private @Nullable LeaseOptions lease(SchedulerConfiguration configuration) throws UnusableException {
-    return leader.lease(process.leaderElection(), configuration.profiles().get(0).schedulerName());
+  private RunningScheduler start(SchedulerConfiguration configuration) throws UnusableException {
+    Duration preBindLimit = preBindTimeout();
+    LeaseOptions lease = leader.lease(configuration);
+    return RunningScheduler.start(configuration, kubeconfig, serving.endpoint(spec), service -> {
+      service.leaderElect(leader.elects(configuration)).lease(lease).configure(scheduler -> scheduler.preBindTimeout(preBindLimit));
+      return schedulerNames.isEmpty() ? service : service.besideKubeScheduler();
+    });
   }
 
   private Duration preBindTimeout() {
@@ -196,8 +195,10 @@ public final class RunCommand implements Callable<Integer> {
       return SchedulerConfiguration.ofDefaults(names, plugins).withGates(featureGates.gates());
     }
     Problems problems = new Problems();
-    SchedulerConfiguration read = ConfigurationAccess.get().read(config, plugins, problems, settings -> process = settings);
-    process.warnings().forEach(warning -> Output.warning(config + ": " + warning, console));
+    SchedulerConfiguration read = SchedulerConfiguration.read(config, plugins, problems);
+    if (read != null) {
+      ProcessSettings.of(read).warnings().forEach(warning -> Output.warning(config + ": " + warning, console));
+    }
     Output.printProblems(problems, console);
     return problems.hasErrors() || read == null ? null : read.withGates(featureGates.gates());
   }

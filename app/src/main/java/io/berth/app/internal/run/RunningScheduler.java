@@ -1,58 +1,32 @@
 package io.berth.app.internal.run;
 
+import io.berth.app.SchedulerService;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.internal.run.LeaderOptions.StateName;
 import io.berth.app.internal.run.RunCommand.Endpoint;
-import io.berth.app.internal.server.ProcessMetrics;
-import io.berth.app.internal.server.RestClientMetrics;
-import io.berth.app.metrics.MicrometerSchedulerMetrics;
-import io.berth.cluster.Fabric8Cluster;
-import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
 import io.berth.config.internal.ProcessSettings;
-import io.berth.framework.cluster.Cluster;
-import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
-/** A scheduler at work on a real cluster, with all that it needs; closing it ends everything in the opposite order. */
+/** The {@link SchedulerService} of {@code berth run}, with its client and its HTTP endpoints. Closing ends them in the opposite order. */
 final class RunningScheduler implements AutoCloseable {
-  /** How long the scheduler may take to close. */
-  private static final long PATIENCE_SECONDS = 10;
-
   private final Deque<Runnable> closing = new ArrayDeque<>();
-  private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final MicrometerSchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
-  private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
+  private final WaitingJobs waitingJobs = new WaitingJobs();
+  private final SchedulerService service;
   private final String where;
-  private final MeteredScheduler metered;
-  private final Scheduler scheduler;
-  private final @Nullable Leadership leadership;
 
-  private RunningScheduler(
-      SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, ProcessSettings process,
-      @Nullable LeaseOptions lease, StateName state, @Nullable Endpoint endpoint) throws UnusableException {
+  private RunningScheduler(SchedulerConfiguration configuration, KubernetesClient client, @Nullable Endpoint endpoint,
+      UnaryOperator<SchedulerService.Builder> options) throws UnusableException {
     closing.push(client::close);
-    closing.push(new ProcessMetrics(registry)::close);
-    Fabric8Cluster cluster = Fabric8Cluster.of(client);
-    new RestClientMetrics(metrics).listenTo(cluster);
-    this.leadership = lease == null ? null : new Leadership(cluster, lease, process.leaderElection().delayCacheUntilActive(), registry);
-    Cluster fenced = leadership == null ? cluster : leadership.cluster();
-    this.metered = build(configuration, preBindTimeout, fenced, state);
-    this.scheduler = metered.scheduler;
-    closing.push(this::closeScheduler);
+    SchedulerConfiguration watched = configuration.withProfiles(configuration.profiles().stream().map(waitingJobs::watching).toList());
+    this.service = build(options.apply(SchedulerService.builder(client, watched)));
+    closing.push(service::close);
     String server = client.getMasterUrl().toString();
     this.where = endpoint == null ? server : server + "; " + listen(endpoint, client);
   }
@@ -60,48 +34,23 @@ final class RunningScheduler implements AutoCloseable {
   /**
    * Connects, and starts a scheduler when the cluster answers.
    *
-   * @param named whether the user has chosen the scheduler's name
+   * @param options applies the command line
    */
-  static RunningScheduler start(
-      SchedulerConfiguration configuration,
-      boolean named,
-      Duration preBindTimeout,
-      @Nullable Path kubeconfig,
-      ProcessSettings process,
-      @Nullable LeaseOptions lease,
-      StateName state,
-      @Nullable Endpoint endpoint)
-      throws UnusableException {
-    KubernetesClient client = ClientConnection.open(kubeconfig, process, System.getenv());
-    try {
-      KubeSchedulerCheck.run(client, configuration.profiles(), named, lease, Instant.now())
-          .ifPresent(LoggerFactory.getLogger(KubeSchedulerCheck.class)::warn);
-    } catch (UnusableException e) {
-      client.close();
-      throw e;
-    }
-    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, process, lease, state, endpoint);
-    if (running.leadership == null) {
-      running.scheduler.start();
-    } else {
-      running.leadership.start(running.scheduler);
-    }
-    var check = new Thread(() -> {
-      if (KaiWarnings.competesWithKai(configuration.profiles())) {
-        running.kaiWarnings.checkInstallation(client::raw);
-      }
-    }, "berth-rival-check");
-    check.setDaemon(true);
-    check.start();
+  static RunningScheduler start(SchedulerConfiguration configuration, @Nullable Path kubeconfig, @Nullable Endpoint endpoint,
+      UnaryOperator<SchedulerService.Builder> options) throws UnusableException {
+    KubernetesClient client = ClientConnection.open(kubeconfig, ProcessSettings.of(configuration), System.getenv());
+    var running = new RunningScheduler(configuration, client, endpoint, options);
+    running.service.start();
     return running;
   }
 
-  private MeteredScheduler build(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster, StateName state)
-      throws UnusableException {
+  private SchedulerService build(SchedulerService.Builder builder) throws UnusableException {
     try {
-      return new MeteredScheduler(configuration, registry, metrics, Clock.systemUTC(), builder -> builder.cluster(cluster)
-          .requireElection(leadership != null) // --leader-elect=false overrides the file
-          .storedState(state.namespace(), state.name()).preBindTimeout(preBindTimeout).observer(kaiWarnings));
+      return builder.build();
+    } catch (UnusableException e) {
+      close();
+      boolean advisesName = String.valueOf(e.getMessage()).endsWith(KubeSchedulerCheck.OR_RENAME);
+      throw advisesName ? new UnusableException(e.getMessage() + " with --scheduler-name or in --config") : e;
     } catch (IllegalArgumentException e) {
       close();
       throw new UnusableException("the profiles cannot be used: " + e.getMessage());
@@ -109,8 +58,8 @@ final class RunningScheduler implements AutoCloseable {
   }
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
-    var waiting = new WaitingPodsEndpoint(scheduler, metered.waitingJobs);
-    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, metered::scrape, waiting::answer);
+    var waiting = new WaitingPodsEndpoint(service.scheduler(), waitingJobs);
+    var answers = new Endpoints.Answers(service::problem, service::notReadyReason, service::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {
       Endpoints endpoints =
@@ -128,27 +77,17 @@ final class RunningScheduler implements AutoCloseable {
     return where;
   }
 
-  /** Why the scheduler can never do its work again, if so. */
-  Optional<String> end() {
-    return scheduler.healthy() ? Optional.empty() : scheduler.problem();
-  }
-
-  /** Returns how the Lease was lost, if it was. Throws if the Lease cannot be used at all. */
-  Optional<String> lostLease() throws UnusableException {
-    return leadership == null ? Optional.empty() : leadership.loss();
-  }
-
-  private Optional<String> notReadyReason() {
-    return leadership == null ? scheduler.notReadyReason() : leadership.notReadyReason(scheduler);
-  }
-
-  /** Returns when the watches have ended. While a write is in flight, the Lease is left to expire. */
-  private void closeScheduler() {
-    CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture()
-        .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS); // first, because close() may use up a part of the time
-    scheduler.close();
-    if (ended.join() && leadership != null) {
-      leadership.release();
+  /** Returns why the scheduler can never do its work again, if so. Throws if the Lease cannot be used at all. */
+  Optional<String> end() throws UnusableException {
+    try {
+      service.ended().toCompletableFuture().getNow(null);
+      return Optional.empty();
+    } catch (CompletionException e) {
+      String cause = service.problem().orElseThrow();
+      if (e.getCause() instanceof UnusableException) {
+        throw new UnusableException(cause + ", or make sure that only one process runs and pass --leader-elect=false");
+      }
+      return Optional.of(cause);
     }
   }
 

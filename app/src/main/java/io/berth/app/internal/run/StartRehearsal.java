@@ -10,7 +10,6 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.ProcessSettings;
 import io.berth.manifests.Problems;
 import io.berth.webhook.internal.http.ServingCertificate;
 import java.io.IOException;
@@ -76,9 +75,8 @@ final class StartRehearsal {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext("/", this::answer);
     server.start();
-    try (var running = RunningScheduler.start(configuration, true, Duration.ZERO, kubeconfig(folder, server), ProcessSettings.DEFAULT,
-        LeaseOptions.of("default", "berth"), new LeaderOptions.StateName("default", "state"),
-        new Endpoint(LOOPBACK, -1, secure))) {
+    try (var running = RunningScheduler.start(configuration, kubeconfig(folder, server), new Endpoint(LOOPBACK, -1, secure),
+        service -> service.lease(LeaseOptions.of("default", "berth")))) {
       boolean succeeded = finished.completeOnTimeout(false, PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
       scrape(URI.create(running.describe().replaceFirst(".*; ", "")), certificate);
       return succeeded;

@@ -14,10 +14,6 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.waiting.WaitReason;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  * its job waits. A job is a single pod, or the pending members of a gang.
  */
 final class WaitingJobs {
-  private static final long REFRESH_SECONDS = 1;
-
   private @Nullable PodQueues queues;
-  private volatile @Nullable Instant oldest;
 
   /** The fields are {@code null} where the pod has no such thing. */
   record Entry(PodWait state, @Nullable String queue, @Nullable String gang, @Nullable String condition, Instant jobSince,
@@ -81,21 +72,5 @@ final class WaitingJobs {
 
   private static Optional<Instant> firstCreation(PodGroupState group) {
     return group.pending().stream().flatMap(member -> ObjectTimes.creationOf(member.pod()).stream()).min(Comparator.naturalOrder());
-  }
-
-  /** Publishes the age of the oldest waiting job. It is read at each scrape; while the scheduler's thread is stuck, it goes on growing. */
-  void register(Scheduler scheduler, MeterRegistry registry, Clock clock) {
-    Gauge.builder("berth_oldest_waiting_job_age_seconds", () -> {
-      CompletableFuture.runAsync(() -> findOldest(scheduler), scheduler.schedulingExecutor())
-          .exceptionally(closed -> null).completeOnTimeout(null, REFRESH_SECONDS, TimeUnit.SECONDS).join();
-      Instant since = oldest;
-      return since == null ? 0 : Math.max(0, Duration.between(since, clock.instant()).toSeconds());
-    }).description("The age of the oldest pod that waits for a node and has no scheduling gate; 0 if none waits.").register(registry);
-  }
-
-  /** A pod with a scheduling gate waits for whatever has set the gate. */
-  private void findOldest(Scheduler scheduler) {
-    oldest = scheduler.queue().waits().stream().filter(wait -> wait.pod().pod().getSpec().getSchedulingGates().isEmpty())
-        .map(wait -> ObjectTimes.creationOf(wait.pod().pod()).orElse(wait.since())).min(Comparator.naturalOrder()).orElse(null);
   }
 }

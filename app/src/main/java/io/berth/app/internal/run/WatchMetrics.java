@@ -1,40 +1,41 @@
 package io.berth.app.internal.run;
 
+import io.berth.app.metrics.MicrometerSchedulerMetrics;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.scheduler.Scheduler;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/** Gauges for the scheduler's connection to its cluster, read at each scrape. */
+/** Gauges for the scheduler's connection to its cluster, read at each scrape. Thread-safe. */
 final class WatchMetrics {
-  private static final String WATCH_UP = "berth_watch_up";
+  private final Scheduler scheduler;
+  private final MicrometerSchedulerMetrics metrics;
+  private final Set<String> resources = new HashSet<>();
 
-  private WatchMetrics() {}
-
-  static void register(Scheduler scheduler, MeterRegistry registry) {
-    Gauge.builder("berth_apiserver_up", () -> upUnless(scheduler, failure -> failure.reason() == WatchFailure.Reason.UNREACHABLE))
-        .description("1 while the API server answers, 0 while it is unreachable.")
-        .register(registry);
-    register(scheduler.watches().stream().map(scope -> scope.kind().toString()), scheduler, registry);
+  WatchMetrics(Scheduler scheduler, MicrometerSchedulerMetrics metrics) {
+    this.scheduler = scheduler;
+    this.metrics = metrics;
+    metrics.sampledGauge("berth_apiserver_up", "1 while the API server answers, 0 while it is unreachable.",
+        () -> upUnless(failure -> failure.reason() == WatchFailure.Reason.UNREACHABLE));
+    scheduler.watches().forEach(scope -> register(scope.kind()));
   }
 
-  /** Adds the failing kinds that are watched only once a pod needs them, such as its owner's. Call it before each scrape. */
-  static void registerFailing(Scheduler scheduler, MeterRegistry registry) {
-    register(scheduler.watchFailures().stream().map(failure -> failure.kind().toString()), scheduler, registry);
+  /** Adds the failing kinds that are watched only once a pod needs them, such as its owner's. */
+  void registerFailing() {
+    scheduler.watchFailures().forEach(failure -> register(failure.kind()));
   }
 
-  private static synchronized void register(Stream<String> resources, Scheduler scheduler, MeterRegistry registry) {
-    for (String resource : resources.distinct().filter(each -> registry.find(WATCH_UP).tag("resource", each).gauge() == null).toList()) {
-      Gauge.builder(WATCH_UP, () -> upUnless(scheduler, failure -> failure.kind().toString().equals(resource)))
-          .description("0 while listing or watching the resource fails, otherwise 1.")
-          .tag("resource", resource)
-          .register(registry);
+  private synchronized void register(ResourceKind<?> kind) {
+    String resource = kind.toString();
+    if (resources.add(resource)) {
+      metrics.sampledGauge("berth_watch_up", "0 while listing or watching the resource fails, otherwise 1.",
+          () -> upUnless(failure -> failure.kind().toString().equals(resource)), "resource", resource);
     }
   }
 
-  private static int upUnless(Scheduler scheduler, Predicate<WatchFailure> down) {
+  private int upUnless(Predicate<WatchFailure> down) {
     return scheduler.watchFailures().stream().anyMatch(down) ? 0 : 1;
   }
 }

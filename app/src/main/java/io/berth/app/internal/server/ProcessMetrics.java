@@ -29,11 +29,7 @@ public final class ProcessMetrics implements AutoCloseable {
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    Gauge.builder("berth.build.info", () -> 1) // the Prometheus registry would drop the suffix _info of a plain gauge
-        .description("Always 1, with the versions of Berth and Java as labels.")
-        .tag("version", Build.version().orElse("unknown"))
-        .tag("java_version", Runtime.version().toString())
-        .register(registry);
+    registerBuildInfo(registry);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       FunctionCounter.builder("process_cpu_seconds_total", ProcessMetrics.class, unused -> system.getProcessCpuTime() / 1e9)
           .description("User and system CPU time in seconds.")
@@ -45,6 +41,15 @@ public final class ProcessMetrics implements AutoCloseable {
       gauge(registry, "process_resident_memory_bytes", "Resident memory in bytes.", () -> bytes("VmRSS:"));
       gauge(registry, "process_virtual_memory_bytes", "Virtual memory in bytes.", () -> bytes("VmSize:"));
     }
+  }
+
+  /** Registers only {@code berth_build_info}, for an application that measures its process itself. */
+  public static void registerBuildInfo(MeterRegistry registry) {
+    Gauge.builder("berth.build.info", () -> 1) // the Prometheus registry would drop the suffix _info of a plain gauge
+        .description("Always 1, with the versions of Berth and Java as labels.")
+        .tag("version", Build.version().orElse("unknown"))
+        .tag("java_version", Runtime.version().toString())
+        .register(registry);
   }
 
   private static void gauge(MeterRegistry registry, String name, String help, Supplier<Number> value) {

@@ -1,14 +1,11 @@
 package io.berth.app.internal.webhook;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.Console;
 import io.berth.app.internal.OptionChecks;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.webhook.WebhookSettings.StateName;
-import io.berth.config.internal.ConfigurationAccess;
 import io.berth.config.internal.FeatureGatesOption;
 import io.berth.config.internal.LeaderElectionSettings;
 import io.berth.config.internal.ProcessSettings;
@@ -26,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +96,7 @@ final class ReviewOptions {
     check(command);
     var problems = new Problems();
     ResizePolicy policy = policyOptions.policy(problems);
-    var process = new AtomicReference<>(ProcessSettings.DEFAULT);
-    SchedulerConfiguration scheduler = config == null ? null : ConfigurationAccess.get().read(config, plugins, problems, process::set);
+    SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
     Output.printProblems(problems, console);
     if (problems.hasErrors()) {
       return null;
@@ -110,7 +105,7 @@ final class ReviewOptions {
     WebhookScope scope = scope(command, scheduler);
     return new WebhookSettings(scope, rule.requests(featureGates.gates()), jobRules(command, scope, scheduler), policy,
         !policyOptions.hasFile(), failurePolicy, ledger ? Duration.ofSeconds(ledgerSeconds) : null, schedulerMetrics,
-        stateName(command, scheduler, requireNonNull(process.get()).leaderElection()));
+        stateName(command, scheduler, (scheduler == null ? ProcessSettings.DEFAULT : ProcessSettings.of(scheduler)).leaderElection()));
   }
 
   /** The state is named after the Lease. */

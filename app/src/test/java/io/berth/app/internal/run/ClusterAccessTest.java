@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.cluster.ClusterAccess;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.ConfigurationAccess;
 import io.berth.config.internal.ProcessSettings;
-import io.berth.manifests.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +15,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,11 +31,9 @@ final class ClusterAccessTest {
     }
   }
 
-  private ProcessSettings clientConnection(String fields) throws IOException {
+  private ProcessSettings clientConnection(String fields) {
     String text = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nclientConnection: {" + fields + "}";
-    var settings = new AtomicReference<ProcessSettings>();
-    ConfigurationAccess.get().read(Files.writeString(folder.resolve("config.yaml"), text), PluginRegistry.builtIn(), new Problems(), settings::set);
-    return settings.get();
+    return ProcessSettings.of(SchedulerConfiguration.parse(text));
   }
 
   @Test

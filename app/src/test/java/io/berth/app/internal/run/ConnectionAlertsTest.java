@@ -1,6 +1,5 @@
 package io.berth.app.internal.run;
 
-import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.AlertRecording;
@@ -8,7 +7,6 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.ProcessSettings;
 import io.berth.webhook.internal.http.ServingCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -129,9 +127,8 @@ final class ConnectionAlertsTest {
       var secure = new Endpoints.SecurePort(0, Files.writeString(own.resolve("tls.crt"), certificate.certificatePem()),
           Files.writeString(own.resolve("tls.key"), certificate.keyPem()));
       http = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
-      running = RunningScheduler.start(SchedulerConfiguration.ofDefaults(List.of("berth")), true, ZERO, server.kubeconfig(own),
-          ProcessSettings.DEFAULT, LeaseOptions.of("team", "berth"), new LeaderOptions.StateName("team", "berth-state"),
-          new Endpoint(InetAddress.getLoopbackAddress(), 0, secure));
+      running = RunningScheduler.start(SchedulerConfiguration.ofDefaults(List.of("berth")), server.kubeconfig(own),
+          new Endpoint(InetAddress.getLoopbackAddress(), 0, secure), service -> service.lease(LeaseOptions.of("team", "berth")));
     }
 
     /** Scrapes the secure port, as the chart's ServiceMonitor does. Each scrape has a new token, so that no cached review answers. */

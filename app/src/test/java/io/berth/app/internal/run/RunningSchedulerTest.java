@@ -2,7 +2,6 @@ package io.berth.app.internal.run;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
-import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -13,7 +12,6 @@ import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.cluster.ClusterAccess;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
-import io.berth.config.internal.ProcessSettings;
 import io.berth.manifests.Problems;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -44,7 +42,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunningSchedulerTest {
-  private static final LeaderOptions.StateName STATE = new LeaderOptions.StateName("kube-system", "berth-state");
   private static final SchedulerConfiguration BERTH = SchedulerConfiguration.ofDefaults(List.of("berth"));
 
   @TempDir private Path folder;
@@ -86,7 +83,7 @@ final class RunningSchedulerTest {
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
       try (var running =
-          RunningScheduler.start(configuration, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, endpoint)) {
+          RunningScheduler.start(configuration, server.kubeconfig(folder), endpoint, service -> service.leaderElect(false))) {
         server.nextWrite("/binding");
         String metrics = running.describe().replaceFirst(".*; ", "");
 
@@ -261,11 +258,11 @@ final class RunningSchedulerTest {
   @ParameterizedTest
   @CsvSource({"403", "500"})
   void withoutANameItIsRefusedIfTheLeaseOfKubeSchedulerCannotBeRead(int status) throws Exception {
-    try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
+    try (MockApiServer server = new MockApiServer()) {
       server.refuse(".*/leases/kube-scheduler", status);
-      var profiles = SchedulerConfiguration.ofDefaults(List.of("default-scheduler")).profiles();
+      var unnamed = SchedulerConfiguration.ofDefaults(List.of("default-scheduler"));
 
-      assertThatThrownBy(() -> KubeSchedulerCheck.run(client, profiles, false, null, Instant.EPOCH))
+      assertThatThrownBy(() -> RunningScheduler.start(unnamed, server.kubeconfig(folder), null, service -> service))
           .isInstanceOf(UnusableException.class).hasMessageContainingAll("cannot be read", "grant get", "--scheduler-name");
     }
   }
@@ -283,7 +280,7 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
 
       try (var running =
-          RunningScheduler.start(electing, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, null)) {
+          RunningScheduler.start(electing, server.kubeconfig(folder), null, service -> service.leaderElect(false))) {
         assertThat(server.nextWrite("/binding").getUtf8Body()).contains("ours");
         assertThat(running.end()).isEmpty();
       }
@@ -292,7 +289,7 @@ final class RunningSchedulerTest {
 
   private static RunningScheduler start(Path kubeconfig, @Nullable LeaseOptions lease, @Nullable Endpoint endpoint)
       throws UnusableException {
-    return RunningScheduler.start(BERTH, true, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, STATE, endpoint);
+    return RunningScheduler.start(BERTH, kubeconfig, endpoint, service -> lease == null ? service.leaderElect(false) : service.lease(lease));
   }
 
   private static String get(String uri) throws IOException, InterruptedException {

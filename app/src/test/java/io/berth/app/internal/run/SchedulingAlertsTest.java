@@ -45,20 +45,21 @@ final class SchedulingAlertsTest {
   private final AlertRecording recording = AlertRecording.ofScheduler();
   private final VirtualTime time = VirtualTime.create();
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).writeInterceptor(this::decide).build();
+  private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final MeteredScheduler metered;
   private Predicate<WriteRequest> refused = request -> false;
   private boolean scraping;
 
   SchedulingAlertsTest() throws IOException {
-    var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     var configuration = requireNonNull(
         SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), PluginRegistry.builtIn(), new Problems()));
     Clock clock = ((InstantSource) time::now).withZone(ZoneOffset.UTC);
     cluster.register(KaiQueue.KIND);
     cluster.register(KaiPodGroup.KIND);
-    metered = new MeteredScheduler(configuration, registry, new MicrometerSchedulerMetrics(registry), clock,
+    var metrics = new MicrometerSchedulerMetrics(registry);
+    metered = new MeteredScheduler(configuration, metrics, clock,
         builder -> builder.cluster(cluster).singleThreaded(time, this::execute).random(new Random(1)).storedState("default", "state"));
-    Leadership.registerGauge("berth", () -> true, registry);
+    Leadership.registerGauge("berth", () -> true, metrics);
     SimulatedKubelet.on(time, cluster).start();
     metered.scheduler.start();
     addNode("n1");
@@ -331,7 +332,8 @@ final class SchedulingAlertsTest {
   private String scrape() {
     scraping = true;
     try {
-      return metered.scrape();
+      metered.registerNewSeries();
+      return registry.scrape();
     } finally {
       scraping = false;
     }

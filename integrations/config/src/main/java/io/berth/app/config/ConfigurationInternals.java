@@ -1,16 +1,21 @@
 package io.berth.app.config;
 
+import io.berth.app.config.LoadedProfiles.ForProcess;
 import io.berth.config.internal.ConfigurationAccess;
 import io.berth.config.internal.ProcessSettings;
-import io.berth.manifests.Problems;
-import java.nio.file.Path;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** The way into this package for the internal ones. */
 final class ConfigurationInternals implements ConfigurationAccess {
   @Override
-  public @Nullable SchedulerConfiguration read(Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
-    return SchedulerConfiguration.read(file, plugins, problems, process);
+  public ProcessSettings processOf(SchedulerConfiguration configuration) {
+    return LoadedProfiles.processOf(configuration.profiles()).settings();
+  }
+
+  @Override
+  public SchedulerConfiguration obeyingDelayedCache(SchedulerConfiguration configuration) {
+    ForProcess process = LoadedProfiles.processOf(configuration.profiles());
+    List<String> others = process.warnings().stream().filter(warning -> !warning.endsWith(ProcessSettings.DELAY_IGNORED)).toList();
+    return configuration.withProfiles(configuration.profiles(), new ForProcess(others, process.settings()));
   }
 }

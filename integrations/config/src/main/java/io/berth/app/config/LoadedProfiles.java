@@ -1,5 +1,6 @@
 package io.berth.app.config;
 
+import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.Profile;
 import java.util.AbstractList;
 import java.util.List;
@@ -10,13 +11,13 @@ import java.util.List;
  */
 final class LoadedProfiles extends AbstractList<Profile> {
   /**
-   * The part of a file that concerns an embedded scheduler.
+   * The part of a file that concerns a process.
    *
    * @param warnings those that have not been reported yet
-   * @param leaderElect whether the file has {@code leaderElect: true}
+   * @param settings the file's fields for the election and the client
    */
-  record ForProcess(List<String> warnings, boolean leaderElect) {
-    static final ForProcess NOTHING = new ForProcess(List.of(), false);
+  record ForProcess(List<String> warnings, ProcessSettings settings) {
+    static final ForProcess NOTHING = new ForProcess(List.of(), ProcessSettings.DEFAULT);
 
     ForProcess {
       warnings = List.copyOf(warnings);

@@ -45,9 +45,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>It can also come from {@linkplain #loadResource(String) a resource}, from {@linkplain #parse(String) text}, or from
- * {@linkplain #of profiles}. Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}, or pass it to {@code withConfiguration}
- * of {@code Scenario} or {@code WhatIf}. A file has no feature gates; set them with {@link #withGates}. With {@code leaderElect: true},
- * build the scheduler on the cluster of a {@code LeaderElection}.
+ * {@linkplain #of profiles}. Pass it to {@code SchedulerService.start}, or to {@code withConfiguration} of {@code Scenario} or
+ * {@code WhatIf}. Or continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}. A file has no feature gates; set them with
+ * {@link #withGates}.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.38.0-rc.0.
  *
@@ -152,7 +152,7 @@ public record SchedulerConfiguration(
     List<String> later = new ArrayList<>();
     SchedulerConfiguration loaded =
         load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning), later::add);
-    return loaded.withProfiles(loaded.profiles, new ForProcess(later, LoadedProfiles.processOf(loaded.profiles).leaderElect()));
+    return loaded.withProfiles(loaded.profiles, new ForProcess(later, LoadedProfiles.processOf(loaded.profiles).settings()));
   }
 
   /** As {@link #load(Path, PluginRegistry)}, but passes all warnings to the consumer at once, and logs none later. */
@@ -185,31 +185,24 @@ public record SchedulerConfiguration(
   private static SchedulerConfiguration load(
       Source file, PluginRegistry plugins, Consumer<String> warnings, Consumer<String> processWarnings) {
     var problems = new Problems();
-    List<String> ignored = new ArrayList<>();
-    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(process.warningsForLibrary()),
-        new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
+    SchedulerConfiguration configuration = read(file, plugins, problems, new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
     if (configuration == null || problems.hasErrors()) {
       throw new IllegalArgumentException(String.join("\n", problems.errors()));
     }
     problems.warnings().forEach(warnings);
-    ignored.forEach(warning -> processWarnings.accept(file.name() + ": " + warning));
+    LoadedProfiles.processOf(configuration.profiles).settings().warningsForLibrary()
+        .forEach(warning -> processWarnings.accept(file.name() + ": " + warning));
     plugins.droppedPlugins(configuration.profiles).forEach(warning -> warnings.accept(file.name() + ": " + warning));
     return configuration;
   }
 
   /** Reads a file with a registry; returns {@code null} after reporting errors. Prefer {@link #load(Path, PluginRegistry)}. */
   public static @Nullable SchedulerConfiguration read(Path file, PluginRegistry plugins, Problems problems) {
-    return read(file, plugins, problems, unused -> {});
-  }
-
-  /** As {@link #read(Path, PluginRegistry, Problems)}, and passes the process settings of a valid file to {@code process}. */
-  static @Nullable SchedulerConfiguration read(
-      Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
-    return read(source(file, problems), plugins, problems, process, new UnknownParts(false, UnknownParts.FOR_COMMANDS));
+    return read(source(file, problems), plugins, problems, new UnknownParts(false, UnknownParts.FOR_COMMANDS));
   }
 
   private static @Nullable SchedulerConfiguration read(
-      @Nullable Source source, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process, UnknownParts unknown) {
+      @Nullable Source source, PluginRegistry plugins, Problems problems, UnknownParts unknown) {
     if (source == null) {
       return null;
     }
@@ -223,7 +216,7 @@ public record SchedulerConfiguration(
       return null;
     }
     try {
-      return ofTree(source.name(), tree, plugins, problems, process, unknown);
+      return ofTree(source.name(), tree, plugins, problems, unknown);
     } catch (InvalidArgsException e) {
       e.problems().forEach(p -> problems.error(Problem.ofFile(source.name(), p, "")));
       return null;
@@ -239,13 +232,13 @@ public record SchedulerConfiguration(
   public static @Nullable SchedulerConfiguration readSkippingUnknown(
       Path file, PluginRegistry plugins, Problems problems, Consumer<String> skipped) {
     var unknown = new UnknownParts(true, UnknownParts.FOR_COMMANDS);
-    SchedulerConfiguration configuration = read(source(file, problems), plugins, problems, unused -> {}, unknown);
+    SchedulerConfiguration configuration = read(source(file, problems), plugins, problems, unknown);
     unknown.skipped().forEach(skipped);
     return configuration;
   }
 
   private static SchedulerConfiguration ofTree(String file, Map<String, Object> whole, PluginRegistry plugins, Problems problems,
-      Consumer<ProcessSettings> process, UnknownParts unknown) {
+      UnknownParts unknown) {
     var tree = new LinkedHashMap<>(whole);
     if (tree.getOrDefault("profiles", List.of()).equals(List.of())) {
       tree.put("profiles", List.of(Map.of())); // one profile with all defaults
@@ -282,14 +275,13 @@ public record SchedulerConfiguration(
     ProfileReader.checkNames(profiles, reader);
     ProcessSettings settings = ProcessSettings.read(reader, sections.stream().anyMatch(ProfileReader::hasName));
     reader.finish();
-    process.accept(settings);
     if (!leftOut.isEmpty()) {
       problems.warning(
           "plugins left out",
           Problem.ofFile(file, "what the file says of " + String.join(", ", leftOut) + " has no effect",
               "pod groups need only the feature gate GenericWorkload"));
     }
-    var forProcess = new ForProcess(List.of(), settings.leaderElection().leaderElect().orElse(false));
+    var forProcess = new ForProcess(List.of(), settings);
     return new SchedulerConfiguration(LoadedProfiles.copyOf(profiles, forProcess),
         percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
   }
@@ -327,7 +319,8 @@ public record SchedulerConfiguration(
   public SchedulerBuilder schedulerBuilder() {
     ForProcess process = LoadedProfiles.processOf(profiles);
     process.warnings().forEach(LikelyMistakes.inInput()::warn);
-    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options()).requireElection(process.leaderElect());
+    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options())
+        .requireElection(process.settings().leaderElection().leaderElect().orElse(false));
     profiles.forEach(builder::profile);
     return builder;
   }
@@ -352,7 +345,7 @@ public record SchedulerConfiguration(
     return withProfiles(others, LoadedProfiles.processOf(profiles));
   }
 
-  private SchedulerConfiguration withProfiles(List<Profile> others, ForProcess process) {
+  SchedulerConfiguration withProfiles(List<Profile> others, ForProcess process) {
     return new SchedulerConfiguration(
         LoadedProfiles.copyOf(others, process), percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
   }

@@ -1,12 +1,7 @@
 package io.berth.config.internal;
 
-import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.internal.Bridge;
-import io.berth.manifests.Problems;
-import java.nio.file.Path;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The package-private methods of the configuration that Berth's other packages need. */
 public interface ConfigurationAccess {
@@ -16,5 +11,9 @@ public interface ConfigurationAccess {
     return BRIDGE.get(SchedulerConfiguration.class);
   }
 
-  @Nullable SchedulerConfiguration read(Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process);
+  /** Returns the process fields of the configuration's file, or the defaults if it has no file. */
+  ProcessSettings processOf(SchedulerConfiguration configuration);
+
+  /** Returns a copy for a caller that obeys {@code delayCacheUntilActive}, so that its builder does not warn of that field. */
+  SchedulerConfiguration obeyingDelayedCache(SchedulerConfiguration configuration);
 }

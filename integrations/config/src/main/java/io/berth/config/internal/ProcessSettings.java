@@ -1,5 +1,6 @@
 package io.berth.config.internal;
 
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.config.ArgsReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessSettings {
   /** The settings of a process without a configuration file. */
   public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of(), LeaderElectionSettings.DEFAULT, false);
+
+  /** The warning for an application that runs the election itself. */
+  public static final String DELAY_IGNORED =
+      "delayCacheUntilActive has no effect in an embedded scheduler, except in a SchedulerService; leave out the call of startStandby()";
 
   private static final double UPSTREAM_QPS = 50;
   private static final int UPSTREAM_BURST = 100;
@@ -36,6 +41,11 @@ public final class ProcessSettings {
     this.qps = qps;
     this.burst = burst;
     this.warnings = List.copyOf(warnings);
+  }
+
+  /** Returns the settings of the configuration's file, or the defaults if it has no file. */
+  public static ProcessSettings of(SchedulerConfiguration configuration) {
+    return ConfigurationAccess.get().processOf(configuration);
   }
 
   /** Returns {@code clientConnection.kubeconfig}, or {@code null} if it is not set. */
@@ -72,7 +82,7 @@ public final class ProcessSettings {
   public List<String> warningsForLibrary() {
     List<String> all = new ArrayList<>();
     if (leaderElection.delayCacheUntilActive()) {
-      all.add("delayCacheUntilActive has no effect in an embedded scheduler; leave out the call of startStandby()");
+      all.add(DELAY_IGNORED);
     }
     if (kubeconfig != null) {
       all.add("clientConnection.kubeconfig has no effect in an embedded scheduler; configure the client that you pass in");

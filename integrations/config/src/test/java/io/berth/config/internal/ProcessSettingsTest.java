@@ -3,6 +3,7 @@ package io.berth.config.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.manifests.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +23,9 @@ final class ProcessSettingsTest {
 
   private void read(String fields) throws IOException {
     String head = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
-    ConfigurationAccess.get().read(Files.writeString(folder.resolve("config.yaml"), head + fields), PluginRegistry.builtIn(), problems,
-        read -> settings = read);
+    SchedulerConfiguration read =
+        SchedulerConfiguration.read(Files.writeString(folder.resolve("config.yaml"), head + fields), PluginRegistry.builtIn(), problems);
+    settings = read == null ? ProcessSettings.DEFAULT : ProcessSettings.of(read);
   }
 
   @Test

@@ -5,9 +5,14 @@ import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /**
  * Upstream's scheduler metrics in a Micrometer registry. A Prometheus registry shows them under upstream's names, labels and buckets
@@ -29,6 +34,7 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   private final GaugeOwner gauges;
   private final Counters counters;
   private final PluginMeters plugins;
+  private final List<Meter.Id> sampled = new CopyOnWriteArrayList<>();
 
   /** Registers each meter when it is first used. */
   public MicrometerSchedulerMetrics(MeterRegistry registry) {
@@ -72,6 +78,16 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
     histograms.summary("scheduler.resize.preemption.victims", VICTIMS);
   }
 
+  /**
+   * Registers a gauge whose value is read at each scrape. It replaces an earlier gauge of the same name and labels, and
+   * {@link #schedulerClosed} of this instance removes it.
+   *
+   * @param labels names and values in turn
+   */
+  public void sampledGauge(String name, String help, Supplier<Number> value, String... labels) {
+    Optional.ofNullable(gauges.register(name, help, Tags.of(labels), value)).ifPresent(sampled::add);
+  }
+
   /** Counters and histograms continue across schedulers. A gauge shows the scheduler that was the last to begin reporting it. */
   @Override
   public SchedulerMetrics forNewScheduler() {
@@ -83,6 +99,7 @@ public final class MicrometerSchedulerMetrics implements SchedulerMetrics {
   public void schedulerClosed() {
     gauges.close();
     plugins.removeGauges();
+    sampled.forEach(gauges::remove);
   }
 
   @Override
