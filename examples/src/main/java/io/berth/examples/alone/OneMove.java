@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 final class OneMove {
   private OneMove() {}
 
+  static final Solver SOLVER = (problem, work, stop) -> CompletableFuture.supplyAsync(() -> oneMove(problem.snapshot()), work);
+
   static PluginFactory plugin() {
-    Solver solver = (problem, work, stop) -> CompletableFuture.supplyAsync(() -> oneMove(problem.snapshot()), work);
-    return Opsche.factory(OpscheArgs.DEFAULT, solver, PlanObserver.NONE);
+    return Opsche.factory(OpscheArgs.DEFAULT, SOLVER, PlanObserver.NONE);
   }
 
   private static Plan oneMove(PlanSnapshot cluster) {

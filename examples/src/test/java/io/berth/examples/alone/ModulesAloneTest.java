@@ -1,13 +1,24 @@
 package io.berth.examples.alone;
 
 import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.berth.dynamicresources.allocator.Allocated;
+import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.AllocationOutcome;
+import io.berth.dynamicresources.allocator.Allocator;
+import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.opsche.Opsche;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.solver.Problem;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.JobRules;
 import io.berth.scenario.Scenario;
@@ -17,11 +28,11 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class ModulesAloneTest {
@@ -55,7 +66,31 @@ final class ModulesAloneTest {
   void aNodeWithOneDeviceServesAClaimForOneButNotForTwo() {
     assertThat(allocate(1)).isInstanceOfSatisfying(Allocated.class, found -> assertThat(found.results().get(0).getDevices().getResults())
         .map(DeviceRequestAllocationResult::getDevice).containsExactly("gpu-0"));
-    assertThat(allocate(2)).isInstanceOf(AllocationOutcome.NotPossible.class);
+    assertThat(allocate(2)).isInstanceOfSatisfying(AllocationOutcome.NotPossible.class,
+        refusal -> assertThat(refusal.reasons()).singleElement().asString().contains("claim default/gpus", "2"));
+  }
+
+  @Test
+  void anAllocationTakesItsDeviceAndItsClaimGetsNoSecondOne() {
+    Allocator allocator = Allocator.of(List.of(deviceClass("gpu")));
+    DevicePools pools = DevicePools.of(List.of(slice("n1", "gpu-0")));
+    ResourceClaim first = claim("first", "gpu", 1);
+    var allocation = ((Allocated) allocator.allocate(pools, AllocatedState.empty(), node("n1").obj(), first)).results().get(0);
+    ResourceClaim allocated = first.edit().editOrNewStatus().withAllocation(allocation).endStatus().build();
+
+    assertThat(allocator.allocate(pools, AllocatedState.empty().with(allocation), node("n1").obj(), claim("second", "gpu", 1)))
+        .isInstanceOfSatisfying(AllocationOutcome.NotPossible.class, refusal -> assertThat(refusal.reasons()).isNotEmpty());
+    assertThatIllegalArgumentException().isThrownBy(() -> allocator.allocate(pools, AllocatedState.empty(), node("n1").obj(), allocated))
+        .withMessageContaining("default/first is allocated already");
+    assertThatIllegalArgumentException().isThrownBy(() -> Allocator.of(List.of(deviceClass("gpu"), deviceClass("gpu"))));
+  }
+
+  @Test
+  void theSolverFindsItsMoveAmongPlainObjects() {
+    PlanSnapshot snapshot = PlanSnapshot.of(List.of(node("n1").cpu("4").obj(), node("n2").cpu("3").obj(),
+        pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1").obj(), pod("large").cpu("4").obj()));
+    Plan plan = OneMove.SOLVER.solveNow(Problem.of(snapshot));
+    assertThat(plan.steps()).map(Step::toString).containsExactlyInAnyOrder("move default/web from n1 to n2", "place default/large on n1");
   }
 
   @Test
@@ -83,6 +118,6 @@ final class ModulesAloneTest {
         .withNewSpec().withNewDevices().addNewRequest().withName("gpus")
         .withNewExactly().withDeviceClassName("gpu").withAllocationMode("ExactCount").withCount(count).endExactly()
         .endRequest().endDevices().endSpec().build();
-    return new Devices(List.of(slice), Map.of("gpu", gpu)).allocate(claim, node("n1").obj());
+    return Devices.allocate(List.of(gpu), List.of(slice), node("n1").obj(), claim);
   }
 }

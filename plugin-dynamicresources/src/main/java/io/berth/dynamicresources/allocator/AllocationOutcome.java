@@ -1,5 +1,7 @@
 package io.berth.dynamicresources.allocator;
 
+import java.util.List;
+
 /** What came of a search for devices on one node. */
 public sealed interface AllocationOutcome permits Allocated, AllocationOutcome.NotPossible, AllocationOutcome.Failed {
 
@@ -12,8 +14,19 @@ public sealed interface AllocationOutcome permits Allocated, AllocationOutcome.N
    * The claims cannot all be allocated on this node now.
    *
    * @param steps the steps of the search
+   * @param reasons one line for each cause; empty for parsed claims, whose causes {@link Allocator#explain} finds on request
    */
-  record NotPossible(long steps) implements AllocationOutcome {}
+  record NotPossible(long steps, List<String> reasons) implements AllocationOutcome {
+    /** Copies the list. */
+    public NotPossible {
+      reasons = List.copyOf(reasons);
+    }
+
+    /** Creates an outcome whose causes have not been sought. */
+    public NotPossible(long steps) {
+      this(steps, List.of());
+    }
+  }
 
   /**
    * Something is wrong: with a claim, a class, an expression, a pool; or the time was up.

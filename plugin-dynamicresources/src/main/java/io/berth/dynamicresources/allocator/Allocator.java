@@ -1,6 +1,7 @@
 package io.berth.dynamicresources.allocator;
 
 import io.berth.dynamicresources.cel.CelCompiler;
+import io.berth.dynamicresources.cel.CelFeatures;
 import io.berth.dynamicresources.internal.allocator.AllocatorAccess;
 import io.berth.dynamicresources.internal.allocator.ParsedClasses;
 import io.berth.dynamicresources.internal.allocator.Picked;
@@ -13,10 +14,17 @@ import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
 import io.berth.services.internal.ports.QueueRules;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds devices for claims on a node: one after the other in upstream's order, each with all that it excludes, until all claims
@@ -64,9 +72,45 @@ public final class Allocator {
     this.context = new Solution.Context(features.deviceBindingAndStatus(), shareIds);
   }
 
+  /**
+   * Returns an allocator with all features, for use without a scheduler. Keep it, since it has the compiled selectors.
+   *
+   * @throws IllegalArgumentException if two classes have the same name
+   */
+  public static Allocator of(Collection<DeviceClass> classes) {
+    Map<String, DeviceClass> byName = new HashMap<>();
+    for (DeviceClass each : classes) {
+      if (byName.put(each.getMetadata().getName(), each) != null) {
+        throw new IllegalArgumentException("two device classes are named " + each.getMetadata().getName() + "; keep one");
+      }
+    }
+    return new Allocator(Features.ALL, byName::get, new CelCompiler(CelFeatures.STORED), () -> UUID.randomUUID().toString());
+  }
+
   /** Parses a claim for this allocator; once per scheduling cycle, not once per node. */
   public ClaimToAllocate parse(ResourceClaim claim) {
     return ClaimToAllocate.of(claim, features, cel);
+  }
+
+  /**
+   * Looks for devices for all claims on a node, and gives {@linkplain AllocationOutcome.NotPossible#reasons the reasons} if there are none.
+   * Finding those takes further searches, so {@linkplain #parse parse} the claims yourself to try many nodes.
+   *
+   * @param state what is allocated
+   * @throws IllegalArgumentException if a claim has an allocation already
+   */
+  public AllocationOutcome allocate(DevicePools pools, AllocatedState state, Node node, ResourceClaim... claims) {
+    List<ClaimToAllocate> parsed = Stream.of(claims).map(this::parse).toList();
+    for (ClaimToAllocate claim : parsed) {
+      if (claim.claim().getStatus() != null && claim.claim().getStatus().getAllocation() != null) {
+        throw new IllegalArgumentException("claim " + claim.key() + " is allocated already; add its allocation with AllocatedState.with");
+      }
+    }
+    NodeInfo info = NodeInfo.of(node);
+    AllocationOutcome outcome = allocate(pools, state, info, parsed, Cancellation.NEVER);
+    return outcome instanceof AllocationOutcome.NotPossible
+        ? new AllocationOutcome.NotPossible(outcome.steps(), explain(pools, state, info, parsed, Cancellation.NEVER))
+        : outcome;
   }
 
   /**

@@ -59,6 +59,11 @@ public final class DevicePools {
         new Rest(PersistentMap.empty(), 0, 0));
   }
 
+  /** Returns the pools of these slices with all features, as {@code Allocator.of} needs them. */
+  public static DevicePools of(Collection<ResourceSlice> slices) {
+    return of(Features.ALL, slices);
+  }
+
   /** These slices, added in their order. */
   public static DevicePools of(Features features, Collection<ResourceSlice> slices) {
     DevicePools all = empty(features);

@@ -3,7 +3,10 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
+import io.berth.opsche.snapshot.internal.PlainObjects;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +55,18 @@ public final class PlanSnapshot {
     this.gates = gates;
     nodes.forEach(node -> nodesByName.put(node.name(), node));
     withMembers().forEach(pod -> podsByUid.put(pod.uid(), pod));
+  }
+
+  /**
+   * Returns the snapshot of these nodes, pods and namespaces, to run a solver without a scheduler. Pods without a {@code nodeName} are
+   * pending. A pod is pinned only for its own fields and those of its node; one without a controller is {@link Pin#STANDALONE}.
+   *
+   * <p>The snapshot has no budgets, devices, volumes, gangs or rules of plugins. {@code WhatIf.plan} runs a solver with those.
+   *
+   * @throws IllegalArgumentException for an object of another kind, a pod with resource claims, a missing node, or a repeated name or UID
+   */
+  public static PlanSnapshot of(Collection<? extends HasMetadata> objects) {
+    return new PlainObjects(objects).snapshot();
   }
 
   private List<SnapshotPod> withMembers() {

@@ -16,4 +16,13 @@ public interface Solver {
    * @return the plan, or {@link Plan#EMPTY} if none was found; a failed stage counts as no plan
    */
   CompletionStage<Plan> solve(Problem problem, Executor work, Cancellation stop);
+
+  /**
+   * Runs a search on the calling thread and waits for its plan, as a test does. The plan is not validated.
+   *
+   * @throws java.util.concurrent.CompletionException if the search fails
+   */
+  default Plan solveNow(Problem problem) {
+    return solve(problem, Runnable::run, Cancellation.NEVER).toCompletableFuture().join();
+  }
 }
