@@ -38,6 +38,7 @@
     <module>simulation/whatif</module>
     <module>simulation/scenario-runner</module>
     <module>simulation/testkit-scenario</module>
+    <module>simulation/testkit-server</module>
     <module>simulation/test-sweep</module>
     <module>simulation/test-gangs</module>
     <module>integrations/cluster-fabric8</module>

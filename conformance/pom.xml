@@ -99,6 +99,11 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-testkit-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-app</artifactId>
     </dependency>
     <dependency>
@@ -149,8 +154,9 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies combine.children="append">
-            <!-- Its classes are read by the tests of the architecture. -->
+            <!-- Their classes are read by the tests of the architecture. -->
             <dependency>io.berth:berth-app</dependency>
+            <dependency>io.berth:berth-testkit-server</dependency>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>

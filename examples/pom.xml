@@ -90,6 +90,15 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-testkit-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -108,6 +108,11 @@
       </dependency>
       <dependency>
         <groupId>io.berth</groupId>
+        <artifactId>berth-testkit-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
         <artifactId>berth-metrics-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

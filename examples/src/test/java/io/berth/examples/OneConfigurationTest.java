@@ -126,7 +126,8 @@ final class OneConfigurationTest {
     PluginRegistry plugins = PluginRegistry.builtIn().plugin("Maintenance", handle -> new MyScheduler());
 
     assertThat(SchedulerConfiguration.parse(text, plugins).profiles().get(0).toBuilder().isEnabled("Maintenance")).isTrue();
-    assertThatIllegalArgumentException().isThrownBy(() -> SchedulerConfiguration.parse(text)).withMessageContainingAll("text", "Maintenance");
+    assertThatIllegalArgumentException().isThrownBy(() -> SchedulerConfiguration.parse(text)).withMessageContainingAll("text",
+        "Maintenance");
   }
 
   @Test

@@ -54,6 +54,7 @@ class AllowedDependenciesTest {
       scenario-runner           testkit scheduler scheduler-services simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
       testkit-scenario          scenario-runner testkit scheduler simulator default-profile plugin-dynamicresources
                                 manifests config whatif org.junit.jupiter:* org.assertj:assertj-core
+      testkit-server            simulator io.fabric8:kubernetes-client io.fabric8:mockwebserver io.fabric8:zjsonpatch tools.jackson.core:*
       test-sweep
       test-gangs                scenario-runner testkit simulator org.assertj:assertj-core
       bom

@@ -55,7 +55,7 @@ final class ModuleBoundariesTest {
       entry("io.berth.objects.internal", Set.of(
           "admission-webhook", "app", "cluster-fabric8", "config", "conformance", "fit-check", "manifests", "plugin-defaultpreemption",
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "scheduler",
-          "scheduler-services", "simulator", "whatif")),
+          "scheduler-services", "simulator", "testkit-server", "whatif")),
       entry("io.berth.objects.internal.defaults", Set.of("fit-check", "plugin-opsche", "simulator", "whatif")),
       entry("io.berth.objects.internal.devices", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "whatif")),
@@ -217,10 +217,11 @@ final class ModuleBoundariesTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.berth.testkit..", "io.berth.scenario..", "io.berth.examples..", "io.berth.conformance..", "io.berth.benchmarks..")
+              "io.berth.testkit..", "io.berth.scenario..", "io.berth.testserver..", "io.berth.examples..", "io.berth.conformance..",
+              "io.berth.benchmarks..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.berth.testkit..", "io.berth.scenario..");
+          .resideInAnyPackage("io.berth.testkit..", "io.berth.scenario..", "io.berth.testserver..");
 
   @ArchTest
   static final ArchRule theClientStaysInItsModules =

@@ -108,6 +108,11 @@ final class ClusterCore {
     return table;
   }
 
+  /** Under the lock: the kinds that have a table. */
+  List<ResourceKind<?>> kinds() {
+    return List.copyOf(tables.keySet());
+  }
+
   /** Under the lock: offers the watch every table, present and future, until it is removed. */
   void add(MetadataWatch watch) {
     metadataWatches.add(watch);

@@ -35,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,11 @@ public final class InMemoryCluster implements Cluster {
    */
   public void register(ResourceKind<?> kind) {
     kinds.register(kind);
+  }
+
+  /** Returns the kinds that are registered, and then the others that have been written, read or watched. */
+  public List<ResourceKind<?>> kinds() {
+    return Stream.concat(kinds.registered().stream(), core.call(core::kinds).stream()).distinct().toList();
   }
 
   /** Turns the plugin {@code ExtendedResourceToleration} of {@link Builder#admission} on or off for later pods; it is off at first. */

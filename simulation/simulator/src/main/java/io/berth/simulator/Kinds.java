@@ -17,6 +17,10 @@ final class Kinds {
     this.registered = new CopyOnWriteArrayList<>(registered);
   }
 
+  List<ResourceKind<?>> registered() {
+    return List.copyOf(registered);
+  }
+
   synchronized void register(ResourceKind<?> kind) {
     if (registered.contains(kind)) {
       return;

@@ -41,7 +41,8 @@ public final class Leadership {
    * @param namespace overrides the file's, if given
    * @param name overrides the file's, if given
    */
-  public static LeaseOptions leaseOf(SchedulerConfiguration configuration, @Nullable String namespace, @Nullable String name, boolean elects)
+  public static LeaseOptions leaseOf(SchedulerConfiguration configuration, @Nullable String namespace, @Nullable String name,
+      boolean elects)
       throws UnusableException {
     LeaderElectionSettings file = ProcessSettings.of(configuration).leaderElection();
     try {

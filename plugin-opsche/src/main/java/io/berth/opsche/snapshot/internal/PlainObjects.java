@@ -87,7 +87,8 @@ public final class PlainObjects {
 
   /** Running times count up to the latest start, so that no clock changes the snapshot. */
   public PlanSnapshot snapshot() {
-    Instant now = running().stream().flatMap(pod -> Stream.ofNullable(pod.startTime())).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    Instant now =
+        running().stream().flatMap(pod -> Stream.ofNullable(pod.startTime())).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     var costs = new MoveCosts(running(), now);
     List<SnapshotNode> all = new ArrayList<>();
     for (NodeInfo node : nodes.values()) {

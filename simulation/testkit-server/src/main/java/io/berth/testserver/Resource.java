@@ -1,0 +1,211 @@
+package io.berth.testserver;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.EventRecorder;
+import io.berth.framework.cluster.EvictionOutcome;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WriteOutcome;
+import io.berth.simulator.InMemoryCluster;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.events.v1.Event;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.fabric8.mockwebserver.http.MockResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The verbs of one kind, as calls of the cluster. For the server's thread. */
+final class Resource<T extends HasMetadata> {
+  private final KubernetesSerialization json = new KubernetesSerialization();
+  private final InMemoryCluster cluster;
+  private final ResourceKind<T> kind;
+  private final Feed<T> feed;
+
+  Resource(InMemoryCluster cluster, ResourceKind<T> kind, ServerThreads threads) {
+    this.cluster = cluster;
+    this.kind = kind;
+    this.feed = new Feed<>(cluster.resourceVersion(), this::tree, threads);
+    cluster.watch(kind, feed);
+  }
+
+  MockResponse answer(ApiRequest request, boolean isWebSocket) {
+    String part = request.name().isEmpty() ? "collection" : request.subresource().isEmpty() ? "object" : request.subresource();
+    String verb = request.method() + " " + (kind.equals(ResourceKind.PODS) ? part.replace("resize", "object") : part);
+    if (!request.parameter("dryRun").isEmpty() && !verb.equals("PUT object")) {
+      throw ApiException.badRequest("the test server has dry runs only for updates");
+    }
+    return switch (verb) {
+      case "GET collection" -> List.of("true", "1").contains(request.parameter("watch")) ? watch(request, isWebSocket) : list(request);
+      case "GET object", "GET status" -> Routes.reply(200, tree(get(request)));
+      case "POST collection" -> Routes.reply(201, tree(create(request)));
+      case "PUT object", "PUT status" -> Routes.reply(200, tree(ApiException.resultOf(update(request, request.json()))));
+      case "PATCH object", "PATCH status" -> Routes.reply(200, tree(patch(request)));
+      case "DELETE object" -> Routes.reply(200, tree(delete(reference(kind, request, preconditionUid(request.json())), request)));
+      case "DELETE collection" -> deleteAll(request);
+      case "POST binding" -> bind(request);
+      case "POST eviction" -> evict(request);
+      default -> throw new ApiException(405, "MethodNotAllowed", "the test server has no " + verb + " for " + kind);
+    };
+  }
+
+  private MockResponse list(ApiRequest request) {
+    ObjectNode list = typed(JsonMapper.shared().createObjectNode()).put("kind", kind.kind() + "List");
+    list.putObject("metadata").put("resourceVersion", Long.toString(feed.version()));
+    list.putArray("items").addAll(feed.list(Selection.of(request)));
+    return Routes.reply(200, list);
+  }
+
+  private MockResponse watch(ApiRequest request, boolean isWebSocket) {
+    if (!isWebSocket) {
+      throw ApiException.badRequest("the test server has watches only over WebSockets");
+    }
+    long from = Long.parseLong("0" + request.parameter("resourceVersion"));
+    Duration lifetime = Duration.ofSeconds(Long.parseLong("0" + request.parameter("timeoutSeconds")));
+    return new MockResponse().withWebSocketUpgrade(feed.watch(Selection.of(request), from, lifetime));
+  }
+
+  private T get(ApiRequest request) {
+    return done(cluster.get(reference(kind, request, "")));
+  }
+
+  private T create(ApiRequest request) {
+    T created = done(cluster.create(kind, bean(request, request.json())));
+    if (created instanceof Event event && event.getRegarding() != null) {
+      record(event);
+    }
+    return created;
+  }
+
+  /** Lets a test find the event in {@link InMemoryCluster#events}, as it would without the server. */
+  private void record(Event event) {
+    var about = event.getRegarding();
+    var regarding = new ObjectRef<>(ResourceKind.metadataOf(text(about.getApiVersion()), text(about.getKind())),
+        text(about.getNamespace()), text(about.getName()), text(about.getUid()));
+    EventRecorder.Type type = "Warning".equals(event.getType()) ? EventRecorder.Type.WARNING : EventRecorder.Type.NORMAL;
+    cluster.event(regarding,
+        new EventNote(type, text(event.getReason()), text(event.getAction()), text(event.getNote()), text(event.getReportingController())));
+  }
+
+  private WriteOutcome<T> update(ApiRequest request, JsonNode body) {
+    T object = bean(request, body);
+    if (!request.name().equals(object.getMetadata().getName())) {
+      throw ApiException.badRequest("the name of the object is not " + request.name() + ", which is the name in the URL");
+    }
+    if (!request.parameter("dryRun").isEmpty()) {
+      String stored = get(request).getMetadata().getResourceVersion();
+      return stored.equals(requireNonNullElse(object.getMetadata().getResourceVersion(), stored))
+          ? new WriteOutcome.Done<>(object)
+          : new WriteOutcome.Conflict<>("the object has been modified");
+    }
+    return now(request.subresource().equals("status") ? cluster.updateStatus(kind, object) : cluster.update(kind, object));
+  }
+
+  /** The test's own thread may write the object between the read and the update. The patch then applies to the newer version. */
+  private T patch(ApiRequest request) {
+    T stored = get(request);
+    WriteOutcome<T> outcome = update(request, Patches.apply(request.contentType(), tree(stored), request.json()));
+    return outcome instanceof WriteOutcome.Conflict && !get(request).equals(stored) ? patch(request) : ApiException.resultOf(outcome);
+  }
+
+  private T delete(ObjectRef<T> object, ApiRequest request) {
+    String inQuery = request.parameter("gracePeriodSeconds");
+    return done(cluster.delete(object, inQuery.isEmpty() ? gracePeriod(request.json()) : Long.valueOf(inQuery)));
+  }
+
+  private MockResponse deleteAll(ApiRequest request) {
+    MockResponse listed = list(request);
+    feed.list(Selection.of(request)).forEach(object -> delete(ObjectRef.of(kind, json.unmarshal(object.toString(), kind.type())), request));
+    return listed;
+  }
+
+  private MockResponse bind(ApiRequest request) {
+    JsonNode binding = request.json();
+    String node = binding.at("/target/name").asString("");
+    if (node.isEmpty()) {
+      throw new ApiException(422, "Invalid", "the binding has no target.name");
+    }
+    done(cluster.bind(pod(request, binding.at("/metadata/uid").asString("")), node));
+    return Routes.reply(201, ApiException.status(201, "Success"));
+  }
+
+  private MockResponse evict(ApiRequest request) {
+    JsonNode options = request.json().path("deleteOptions");
+    EvictionOutcome outcome = now(cluster.evict(pod(request, preconditionUid(options)), gracePeriod(options)));
+    if (outcome instanceof EvictionOutcome.AlreadyGone) {
+      throw new ApiException(404, "NotFound", "pods \"" + request.name() + "\" not found");
+    }
+    if (outcome instanceof EvictionOutcome.Failed failed) {
+      throw failed.message().contains("UID")
+          ? new ApiException(409, "Conflict", failed.message())
+          : new ApiException(500, "InternalError", failed.message());
+    }
+    if (outcome instanceof EvictionOutcome.BlockedByBudget blocked) {
+      ObjectNode status =
+          new ApiException(429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.").status();
+      status.putObject("details").putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", blocked.message());
+      return Routes.reply(429, status);
+    }
+    return Routes.reply(201, ApiException.status(201, "Success"));
+  }
+
+  private ObjectRef<Pod> pod(ApiRequest request, String uid) {
+    if (!kind.equals(ResourceKind.PODS)) {
+      throw new ApiException(404, "NotFound", kind + " has no subresource " + request.subresource());
+    }
+    return reference(ResourceKind.PODS, request, uid);
+  }
+
+  private static <R extends HasMetadata> ObjectRef<R> reference(ResourceKind<R> kind, ApiRequest request, String uid) {
+    return new ObjectRef<>(kind, kind.namespaced() ? request.namespace() : "", request.name(), uid);
+  }
+
+  private static String preconditionUid(JsonNode deleteOptions) {
+    return deleteOptions.at("/preconditions/uid").asString("");
+  }
+
+  private static @Nullable Long gracePeriod(JsonNode deleteOptions) {
+    return deleteOptions.path("gracePeriodSeconds").isNumber() ? deleteOptions.path("gracePeriodSeconds").asLong() : null;
+  }
+
+  private T bean(ApiRequest request, JsonNode body) {
+    if (!(body instanceof ObjectNode object)) {
+      throw ApiException.badRequest("the body is not a JSON object");
+    }
+    ObjectNode metadata = object.withObjectProperty("metadata");
+    String namespace = metadata.path("namespace").asString("");
+    if (kind.namespaced() && !namespace.isEmpty() && !namespace.equals(request.namespace())) {
+      throw ApiException.badRequest("the namespace of the object, " + namespace + ", is not the namespace in the URL");
+    }
+    metadata.put("namespace", kind.namespaced() ? request.namespace() : null);
+    return json.unmarshal(typed(object).toString(), kind.type());
+  }
+
+  private ObjectNode tree(T object) {
+    return typed((ObjectNode) JsonMapper.shared().readTree(json.asJson(object)));
+  }
+
+  private ObjectNode typed(ObjectNode object) {
+    return object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
+  }
+
+  private static String text(@Nullable String value) {
+    return requireNonNullElse(value, "");
+  }
+
+  private static <R> R done(CompletionStage<WriteOutcome<R>> write) {
+    return ApiException.resultOf(now(write));
+  }
+
+  /** A cluster without an interceptor answers at once. */
+  private static <R> R now(CompletionStage<R> answer) {
+    return answer.toCompletableFuture().join();
+  }
+}
