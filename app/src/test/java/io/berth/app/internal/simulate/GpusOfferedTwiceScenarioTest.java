@@ -93,6 +93,31 @@ final class GpusOfferedTwiceScenarioTest {
     }
   }
 
+  @Test
+  void aNewSchedulerKnowsARemovedDriverByItsClaims() throws IOException {
+    String removal = "{at: 10s, delete: resourceslice/s2}";
+    Path script = folder.resolve("script.yaml");
+    GpuInput input = add(add(cluster(1), "p0", true), "p1", false);
+    System.setProperty("berth.internal.restarts", "20000");
+    try {
+      assertThat(input.simulate(PACKING, "--until=2m", "--script=" + Files.writeString(script, "[" + removal + "]")).nodesOf("p1"))
+          .isEmpty();
+      Files.writeString(script, "[" + removal + ", {at: 30s, delete: pod/p0}]");
+      assertThat(input.simulate(PACKING, "--until=2m", "--script=" + script).nodesOf("p1")).containsExactly("n0");
+    } finally {
+      System.clearProperty("berth.internal.restarts");
+    }
+  }
+
+  @Test
+  void aDevicePluginThatReplacesTheDriverWaitsForTheDriversPods() throws IOException {
+    Path script = Files.writeString(folder.resolve("script.yaml"),
+        "[{at: 10s, delete: resourceslice/s2}, {at: 20s, patch: node/n0, with: {status: {allocatable: {example.com/gpu: '2'}}}}]");
+    GpuInput input = new GpuInput().nodes(1, "").deviceClass(GpuInput.DRIVER, "").slice("n0", GpuInput.DRIVER, 1, "devices: [{name: d0}]");
+
+    assertThat(add(add(input, "p0", true), "p1", false).simulate(PACKING, "--until=2m", "--script=" + script).nodesOf("p1")).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anOwnerReclaimsTheNodeFromABorrowerOfTheOtherOffer(boolean ownerByClaim) {

@@ -15,11 +15,17 @@ final class DoubleOffers {
   private final Set<String> withPlugin = new HashSet<>();
   private final Set<String> withDriver = new HashSet<>();
 
-  /** Remembers the present offers. Pods keep their GPUs when an offer ends. */
+  /** Remembers the present offers, and the nodes to which claims tie GPUs. Pods keep their GPUs when an offer ends. */
   void note(Seen seen) {
     seen.all(ResourceKind.NODES).stream().filter(Devices::hasGpus).forEach(node -> withPlugin.add(node.getMetadata().getName()));
     seen.all(ResourceKind.RESOURCE_SLICES).stream().filter(slice -> PoolSpec.DRIVER.equals(slice.getSpec().getDriver()))
         .flatMap(slice -> Stream.ofNullable(slice.getSpec().getNodeName())).forEach(withDriver::add);
+    seen.all(ResourceKind.RESOURCE_CLAIMS).stream().flatMap(claim -> Stream.ofNullable(claim.getStatus()))
+        .flatMap(status -> Stream.ofNullable(status.getAllocation()))
+        .filter(allocation -> allocation.getDevices().getResults().stream().anyMatch(device -> PoolSpec.DRIVER.equals(device.getDriver())))
+        .flatMap(allocation -> Stream.ofNullable(allocation.getNodeSelector()))
+        .flatMap(selector -> selector.getNodeSelectorTerms().stream())
+        .flatMap(term -> term.getMatchFields().stream()).forEach(field -> withDriver.addAll(field.getValues()));
   }
 
   boolean exist() {
