@@ -26,6 +26,9 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -39,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -233,10 +237,33 @@ final class Evaluation {
     if (question.subject instanceof Subject.Pods) {
       byKey.keySet().stream().map(dryRun::pod).filter(Objects::nonNull).toList().forEach(this::remove);
     }
+    releaseClaimsOfPendingPods(byKey.values().stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet()));
     List<Candidate> candidates = new ArrayList<>();
     FitQuotas.Accounts quotas = context.quotas.without(absent.values());
     byKey.forEach((key, pod) -> candidates.add(addPod(key, pod, quotas)));
     return candidates;
+  }
+
+  /**
+   * An interrupted binding leaves claims reserved for a pending pod. They lose their devices with their last pod, except a claim that a pod
+   * of the question names. That one stays as an unused claim, which the rehearsal frees if it keeps the pod off a node.
+   */
+  private void releaseClaimsOfPendingPods(Set<String> askedUids) {
+    List<PodInfo> pending = absent.values().stream().filter(pod -> pod.nodeName().isEmpty()).toList();
+    Set<String> uids = pending.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Predicate<ResourceClaimConsumerReference> isGone = consumer -> uids.contains(consumer.getUid());
+    List<ResourceClaim> reserved = pending.stream().map(PodInfo::namespace).distinct().flatMap(context.admission::resourceClaims)
+        .filter(claim -> claim.getStatus() != null && claim.getStatus().getReservedFor().stream().anyMatch(isGone)).toList();
+    for (ResourceClaim claim : reserved) {
+      List<ResourceClaimConsumerReference> consumers = claim.getStatus().getReservedFor();
+      boolean isNamedAgain = consumers.stream().map(ResourceClaimConsumerReference::getUid)
+          .anyMatch(uid -> askedUids.contains(uid) && !claim.hasOwnerReferenceFor(uid));
+      ResourceClaimStatus status = Beans.shallow(claim.getStatus());
+      status.setReservedFor(consumers.stream().filter(isGone.negate()).toList());
+      ResourceClaim released = Beans.shallow(claim);
+      released.setStatus(isNamedAgain || !status.getReservedFor().isEmpty() ? status : new ResourceClaimStatus());
+      hypothesis.put(released);
+    }
   }
 
   private static Pod pendingCopy(Pod given, int index) {

@@ -70,7 +70,7 @@ final class FitAdmission {
     storageClasses = scheduler.lister(VolumeKinds.CLASSES);
     csiNodes = scheduler.lister(VolumeKinds.CSI_NODES);
     limitRanges = scheduler.lister(ResourceKind.of(LimitRange.class));
-    Stream.<ResourceKind<?>>of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, VolumeKinds.CLAIMS)
+    Stream.<ResourceKind<?>>of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, VolumeKinds.CLAIMS, ResourceKind.RESOURCE_CLAIMS)
         .filter(kind -> scheduler.watches().contains(kind.all())).forEach(kind -> ofProfiles.put(kind.kind(), scheduler.lister(kind)));
   }
 
@@ -81,6 +81,12 @@ final class FitAdmission {
 
   boolean hasVolumeClaim(String namespace, String name) {
     return find(VolumeKinds.CLAIMS.kind(), namespace, name) != null;
+  }
+
+  /** Returns the ResourceClaims of a namespace, if the check watches them. */
+  Stream<ResourceClaim> resourceClaims(String namespace) {
+    return Stream.ofNullable(ofProfiles.get(ResourceKind.RESOURCE_CLAIMS.kind())).flatMap(lister -> lister.list(namespace).stream())
+        .map(ResourceClaim.class::cast);
   }
 
   /** Returns the spec in the template of the pod's controller, if the check watches that. */

@@ -43,6 +43,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.CSINode;
 import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
@@ -200,6 +201,32 @@ final class FitCheckTest {
       assertThat(nodes(check.ask(about(withClaim(newPod("large", "8"), "kept"), other)))).containsExactly("n2", "n1");
       assertThat(nodes(check.ask(about(withClaim(newPod("huge", "9"), "kept"), other, withGpu(newPod("third", "1"))))))
           .as("no node is refused for the claim, so it keeps its GPU").containsExactly("-", "n2", "-");
+    }
+  }
+
+  /** Returns a pending pod, and the claim that an interrupted binding has left reserved for it on n1. */
+  private static List<HasMetadata> halfBound(String cpu, boolean namesClaim) {
+    List<HasMetadata> holder = gpuHolder("p", "n1", "gpu-0");
+    var claim = (ResourceClaim) holder.get(1);
+    Pod pod = (namesClaim ? withClaim(newPod("p", cpu), "p-gpu") : withGpu(newPod("p", cpu))).uid("p").obj();
+    return namesClaim ? List.of(pod, claim.edit().editMetadata().withOwnerReferences(List.of()).endMetadata().build())
+        : List.of(pod.edit().withStatus(((Pod) holder.get(0)).getStatus()).build(), claim);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"8, true, n2, n1", "1, true, n1, n2", "8, false, n2, n1"})
+  void aClaimThatAnInterruptedBindingHasReservedKeepsItsPodOffNoNode(String cpu, boolean namesClaim, String node, String otherNode)
+      throws InterruptedException {
+    List<HasMetadata> cluster = new ArrayList<>(halfBound(cpu, namesClaim));
+    cluster.addAll(List.of(node("n1", "1"), node("n2", "8"), gpuClass(), gpus("n1", 1), gpus("n2", 1), oneGpu()));
+    try (var check = FitCheck.builder().profile(DefaultProfile.profile()).load(cluster)) {
+      Pod other = withGpu(newPod("other", "1")).obj();
+      FitQuestion twoOthers = about(withGpu(newPod("a", "1")), withGpu(newPod("b", "1")));
+
+      assertThat(nodes(check.ask(FitQuestion.ofPods(List.of((Pod) cluster.get(0), other))))).containsExactly(node, otherNode);
+      assertThat(nodes(check.ask(twoOthers.withoutPods(pod -> true)))).containsExactlyInAnyOrder("n1", "n2");
+      assertThat(nodes(check.ask(twoOthers))).as("the pending pod keeps its GPU").containsExactly("n2", "-");
     }
   }
 
