@@ -1,15 +1,20 @@
 package io.berth.app.internal.simulate;
 
+import static io.berth.app.internal.simulate.GpuStory.gpusOfNodes;
 import static io.berth.app.internal.simulate.GpuStory.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.internal.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs whose pods each claim 20Gi. That costs a quarter of a GPU with 80Gi, and half of one with 40Gi. */
 @NullMarked
@@ -48,6 +53,25 @@ class UnequalGpusScenarioTest {
 
     assertThat(timeline.lines().filter(line -> line.matches(".* default/me-\\S+ bound to n1"))).hasSize(2);
     assertThat(timeline).doesNotContain("abandoned");
+  }
+
+  /** Members take 1 GPU on n0 and n1, 2 on n2 to n4, or 4 on the idle nodes. Small borrowers lose 60 GPU-minutes, medium ones 50. */
+  @ParameterizedTest
+  @CsvSource({"3, 9, 1, 0", "3, 7, 1, 1", "3, 12, 0, 0"})
+  void aGangWithThreeAlternativesEvictsForTheCheapestMix(int members, int limit, int onSmallest, int onMedium) throws IOException {
+    GpuStory story = GpuStory.withClaims().queue("a", limit, limit, "").queue("b", 0)
+        .alternatives("any", gpusOfNodes(1, 0, 1), gpusOfNodes(2, 2, 3, 4), gpusOfNodes(4, 5, 6, 7))
+        .template("gpu-2", "deviceClassName: gpu, count: 2");
+    List.of(1, 1, 2, 2, 2, 4, 4, 4).forEach(gpus -> story.node(gpus, ""));
+    story.at("0s", job("small0", "b", 1).on("n0"), job("small1", "b", 1).on("n1"))
+        .at("35m", job("medium2", "b", 2).on("n2"), job("medium3", "b", 2).on("n3"), job("medium4", "b", 2).on("n4"))
+        .at("1h", job("me", "a", 0).claim("any").gang(members));
+
+    List<String> nodes = GpuOutcome.of(story, "65m", folder).nodes("me");
+
+    assertThat(nodes).hasSize(members);
+    assertThat(nodes).filteredOn(Set.of("n0", "n1")::contains).hasSize(onSmallest);
+    assertThat(nodes).filteredOn(Set.of("n2", "n3", "n4")::contains).hasSize(onMedium);
   }
 
   /** Each review of a turn allocates its shares anew. If that counted as a change, two turns would wake each other's pods without a pause. */

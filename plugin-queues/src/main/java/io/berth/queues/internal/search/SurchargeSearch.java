@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Keep as few members as possible off the nodes with the highest surcharge, then off the next too, and so on.
+ *   <li>With three or more surcharges, compare that choice with their other mixes.
  *   <li>Pay for the surcharge of a refused choice with further victims that free quota.
  *   <li>Spare each victim that the result can do without.
  * </ol>
@@ -64,14 +65,37 @@ final class SurchargeSearch {
 
   private @Nullable Choice search() {
     var surcharges = new Surcharges(kinds, offer.inventory, steps);
-    for (BigDecimal most : surcharges.allButHighest()) {
-      Choice confined = confineFewestMembers(surcharges, most);
+    List<BigDecimal> levels = surcharges.allButHighest();
+    for (int i = 0; i < levels.size(); i++) {
+      Choice confined = confineFewestMembers(surcharges, levels.get(i));
       if (confined != null) {
-        return confined;
+        return cheapestMix(confined, surcharges, levels.subList(i, levels.size()), steps.quarterOfRest());
       }
     }
     return refused.stream().distinct().sorted(Choice.CHEAPEST_FIRST).takeWhile(unused -> !steps.isSpent())
         .flatMap(choice -> payWithFurtherVictims(choice).stream()).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns the cheapest of a choice for the first of these descending surcharges, and the choices that keep members to lower ones. For
+   * example, one member on a node without a surcharge may save as much as two on nodes with a small one, and need fewer victims.
+   */
+  private @Nullable Choice cheapestMix(@Nullable Choice first, Surcharges surcharges, List<BigDecimal> levels, StepBudget budget) {
+    if (levels.size() < 2 || budget.isSpent()) {
+      return first;
+    }
+    BigDecimal lowest = levels.get(levels.size() - 1);
+    List<BigDecimal> higher = levels.subList(0, levels.size() - 1);
+    Choice best = cheapestMix(cheaper(first, confineFewestMembers(surcharges, lowest)), surcharges, higher, budget);
+    for (int count = 1; count < surcharges.confinableTo(lowest) && !budget.isSpent(); count++) {
+      var rest = new Surcharges(surcharges.confine(count, lowest), offer.inventory, steps);
+      best = cheapestMix(cheaper(best, confineFewestMembers(rest, higher.get(0))), rest, higher, budget);
+    }
+    return best;
+  }
+
+  private static @Nullable Choice cheaper(@Nullable Choice one, @Nullable Choice other) {
+    return one == null || (other != null && Choice.CHEAPEST_FIRST.compare(other, one) < 0) ? other : one;
   }
 
   /** Begins with all members, and bisects. With too few, the job is refused. With too many, it lacks room, or evicts needlessly. */
