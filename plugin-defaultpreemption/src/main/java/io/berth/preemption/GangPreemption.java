@@ -74,6 +74,8 @@ final class GangPreemption {
   /** The fields of a node's cost, from the most significant: budget violations, the rank of the highest priority, the number of pods. */
   private static final long VIOLATION = 1L << 36;
   private static final long PRIORITY = 1L << 20;
+  /** Each user of a shared claim that might stay costs one search for the whole group. */
+  private static final int MOST_CLAIM_USERS = 8;
 
   private final Handle handle;
   private final RoomControl room;
@@ -210,7 +212,33 @@ final class GangPreemption {
     private Outcome search() {
       PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
       Choice choice = fit != null && fit.status().isSuccess() ? choose(fit, removable) : null;
-      return new Outcome(fit == null ? Status.SUCCESS : fit.status(), choice == null ? null : cheapest(choice));
+      return new Outcome(fit == null ? Status.SUCCESS : fit.status(), choice == null ? null : cheapest(withClaimsInPlace(choice)));
+    }
+
+    /**
+     * Without all possible victims, a claim that the members share with some of them is free to move, which needs all its users gone. For
+     * example, the members may also fit on the claim's node if only one of two users leaves. Returns such a choice among the same victims.
+     */
+    private Choice withClaimsInPlace(Choice first) {
+      Set<String> claims = members.stream().flatMap(GangPreemption::namedClaims).collect(Collectors.toSet());
+      if (claims.isEmpty()) {
+        return first;
+      }
+      Set<String> gone = first.gone.stream().map(PodInfo::uid).collect(Collectors.toSet());
+      List<Unit> units =
+          removable.stream().filter(unit -> isLeaving(unit) || unit.pods().stream().map(PodInfo::uid).allMatch(gone::contains)).toList();
+      List<Unit> users = units.stream()
+          .filter(unit -> !isLeaving(unit) && unit.pods().stream().flatMap(GangPreemption::namedClaims).anyMatch(claims::contains))
+          .limit(MOST_CLAIM_USERS).toList();
+      for (Unit staying : users) {
+        List<Unit> others = units.stream().filter(unit -> !unit.equals(staying)).toList();
+        PodGroupFit fit = placeWithout(others);
+        Choice fewer = fit.status().isSuccess() && fit.placed().size() >= first.placed.size() ? choose(fit, others) : null;
+        if (fewer != null) {
+          return fewer;
+        }
+      }
+      return first;
     }
 
     private boolean isJustified(Outcome outcome) {
@@ -447,6 +475,12 @@ final class GangPreemption {
 
   private static boolean hasClaims(PodInfo pod) {
     return !requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty();
+  }
+
+  /** Returns {@code namespace/name} of the claims that the pod names, and so may share. */
+  private static Stream<String> namedClaims(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+        .flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName())).map(name -> pod.namespace() + "/" + name);
   }
 
   private static List<PodInfo> pods(List<Unit> units) {

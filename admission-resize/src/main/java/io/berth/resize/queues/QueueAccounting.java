@@ -24,12 +24,15 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -237,6 +240,23 @@ public final class QueueAccounting {
   private BigDecimal beyondRequests(QueuePod pod, String node) {
     return pod.extendedResources().isEmpty() ? BigDecimal.ZERO
         : gpus.ofResources(pod, node).subtract(pod.requests().get(QueueResource.GPU));
+  }
+
+  /**
+   * Returns whether a pending pod passes its GPU limits only while another pod stays. A claim that its queue is charged already adds nothing,
+   * even above a lowered limit. Without that claim's last user, the pod would be charged itself. Of several users, the first by name must stay.
+   */
+  public boolean dependsOnChargeOf(QueuePod pending, QueuePod placed) {
+    if (pending.placed() || Collections.disjoint(pending.gpus().claims(), placed.gpus().claims())) {
+      return false;
+    }
+    String leaf = membership(pending).queue();
+    boolean exceedsLimit = tree.path(leaf).stream().flatMap(queue -> Breach.existing(queue, tree.usage(queue.name())).stream())
+        .anyMatch(breach -> breach.bound() == Bound.LIMIT && breach.resource() == QueueResource.GPU);
+    return exceedsLimit && pending.gpus().claims().stream().filter(claim -> gpus.claimed(claim, "").signum() > 0)
+        .anyMatch(claim -> pods(byClaim.get(claim)).stream()
+            .filter(user -> user.placed() && !user.isTerminating() && membership(user).queue().equals(leaf))
+            .map(QueuePod::key).min(Comparator.naturalOrder()).equals(Optional.of(placed.key())));
   }
 
   /** Returns the part of the pod's demand that consists of claims which one of these other pods of its queue uses too. */

@@ -30,6 +30,8 @@ final class QueueVictimRules {
   /** The replacement of such a victim would preempt the reclaim's winner, again and again. */
   private static final PreemptionEligibility CRITICAL = new PreemptionEligibility.NotEligible("pods are system-critical", NAME);
   private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
+  private static final PreemptionEligibility CHARGED_FOR_CLAIM =
+      new PreemptionEligibility.NotEligible("pods share the pod's claim, which it could not afford alone under the GPU limit", NAME);
 
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -45,6 +47,7 @@ final class QueueVictimRules {
 
   VictimEligibility victimsOf(PodInfo preemptor) {
     String queue = queues.job(preemptor).membership().queue();
+    QueuePod pending = queues.counted(preemptor);
     return (unused, victim, node) -> {
       QueuePod known = accounting.pod(victim.key());
       // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
@@ -54,6 +57,9 @@ final class QueueVictimRules {
           : !queue.isEmpty() && member.queue().equals(queue);
       if (!allowed && !preemptor.isSystemCritical()) {
         return member == null ? NO_QUEUE : OTHER_QUEUE;
+      }
+      if (pending != null && counted != null && accounting.dependsOnChargeOf(pending, counted)) {
+        return CHARGED_FOR_CLAIM;
       }
       return member == null || member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
     };

@@ -101,6 +101,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private NodeAmounts amounts;
   private @Nullable SchedulerQueues queues;
   private @Nullable EvictionOutlook outlook;
+  private @Nullable ClaimsOfLostPods lostClaims;
   private Function<PodInfo, @Nullable Block> blockInQueue = pod -> null;
   private Function<PodInfo, @Nullable Block> blockForEver = pod -> null;
 
@@ -147,6 +148,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       blockInQueue = blocks;
       blockForEver = lastingBlocks;
       outlook = new EvictionOutlook(handle, engine, searches);
+      lostClaims = new ClaimsOfLostPods(handle);
     }
   }
 
@@ -271,6 +273,10 @@ public final class PlacementSurvey implements Refusals.Survey {
     Block lasting = blockForEver.apply(pod);
     if (lasting != null && blockInQueue.apply(pod) == null) {
       return WaitMessage.CHARGED_TOO_MUCH.refusal(lasting.queue(), requireNonNull(lasting.bound()), lasting.queue());
+    }
+    Refusal ofLostPod = lostClaims == null ? null : lostClaims.refusalOf(pod, snapshot).orElse(null);
+    if (ofLostPod != null) {
+      return ofLostPod;
     }
     List<String> others = rejectedBy.stream()
         .filter(name -> !COUNTING_ROOM.contains(kinds.kindOf(name)) && !EXPLAINED.contains(kinds.kindOf(name))).sorted().toList();

@@ -6,6 +6,7 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.VictimPrice;
 import java.util.ArrayList;
@@ -20,16 +21,19 @@ import java.util.stream.Stream;
 
 /**
  * The units that may keep a pod out of a zone or rack, by its anti-affinity, by theirs, or by its spread constraint. This is a
- * guess from labels alone, which trials confirm. Rules about hostnames are left out, since they concern no other node.
+ * guess from labels alone, which trials confirm. Rules about hostnames are left out, since they concern no other node. The user of the
+ * pod's {@code ReadWriteOncePod} volume keeps it out of the whole cluster.
  */
 final class RepellingUnits {
   private static final String HOSTNAME = "kubernetes.io/hostname";
+  private static final Domain CLUSTER = new Domain("", "");
   /** If so many nodes fail, the cause is probably a pod of their domain that may not be evicted. */
   private static final int MOST_NODES_OF_A_DOMAIN = 4;
 
   private final PodInfo pod;
   private final Offer offer;
   private final List<SpreadConstraint> spread;
+  private final Predicate<PodInfo> usesItsVolume;
   private final Map<Domain, List<PricedUnit>> byDomain = new LinkedHashMap<>();
 
   private record Domain(String topologyKey, String value) {}
@@ -50,6 +54,7 @@ final class RepellingUnits {
     this.pod = pod;
     this.offer = offer;
     spread = SpreadWinners.hardConstraints(pod).toList();
+    usesItsVolume = SchedulerServices.of(offer.inventory.handle).held.rivalsForVolumesOf(pod);
     for (PricedUnit unit : offer.where(each -> !domainsClosedBy(each).isEmpty())) {
       domainsClosedBy(unit).forEach(domain -> byDomain.computeIfAbsent(domain, unused -> new ArrayList<>()).add(unit));
     }
@@ -57,6 +62,9 @@ final class RepellingUnits {
 
   private List<Domain> domainsClosedBy(PricedUnit unit) {
     boolean hasRules = pod.hasRequiredAntiAffinity() || !spread.isEmpty();
+    if (unit.pods().stream().map(RunningPod::info).anyMatch(usesItsVolume)) {
+      return List.of(CLUSTER);
+    }
     return unit.pods().stream().map(RunningPod::info).filter(other -> hasRules || other.hasRequiredAntiAffinity())
         .flatMap(this::domainsClosedBy).distinct().toList();
   }
@@ -75,7 +83,8 @@ final class RepellingUnits {
   }
 
   private static Stream<Domain> domainOf(NodeInfo node, String key) {
-    return Stream.ofNullable(node.labels().get(key)).map(value -> new Domain(key, value));
+    return key.equals(CLUSTER.topologyKey) ? Stream.of(CLUSTER)
+        : Stream.ofNullable(node.labels().get(key)).map(value -> new Domain(key, value));
   }
 
   boolean isEmpty() {

@@ -13,6 +13,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.RBDVolumeSource;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
@@ -43,6 +44,16 @@ final class VolumeRestrictions extends VolumePlugin implements PreFilterExtensio
 
   VolumeRestrictions(Handle handle) {
     super(VolumePlugins.VOLUME_RESTRICTIONS, handle);
+    SchedulerServices.of(handle).volumeRules.provide(this::exclusiveClaimsOf);
+  }
+
+  private List<String> exclusiveClaimsOf(PodInfo pod) {
+    return PodVolumes.persistentClaimNames(pod.pod()).stream().filter(name -> isExclusive(storage.claims().get(pod.namespace(), name)))
+        .toList();
+  }
+
+  private static boolean isExclusive(@Nullable VolumeClaimInfo claim) {
+    return claim != null && claim.accessModes().contains("ReadWriteOncePod");
   }
 
   @Override
@@ -69,7 +80,7 @@ final class VolumeRestrictions extends VolumePlugin implements PreFilterExtensio
       VolumeClaimInfo claim = storage.claims().get(pod.namespace(), name);
       if (claim == null) {
         return reject(claimNotFound(name));
-      } else if (claim.accessModes().contains("ReadWriteOncePod")) {
+      } else if (isExclusive(claim)) {
         exclusive.add(name);
         uses += users.getOrDefault(claim.key(), List.of()).size();
       }

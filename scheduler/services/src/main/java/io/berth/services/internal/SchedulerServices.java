@@ -18,6 +18,7 @@ import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.ports.ShareRules;
+import io.berth.services.internal.ports.VolumeRules;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
@@ -71,6 +72,7 @@ public final class SchedulerServices {
   public final LateBound<QueueRules> queueRules = new LateBound<>("rules of the queues", QueueRules.NONE);
   public final LateBound<ShareRules> shareRules = new LateBound<>("rules of fair share", ShareRules.NONE);
   public final LateBound<DeviceRules> deviceRules = new LateBound<>("rules for devices", DeviceRules.NONE);
+  public final LateBound<VolumeRules> volumeRules = new LateBound<>("rules for volumes", VolumeRules.NONE);
 
   /**
    * Creates the services of an engine.
@@ -87,7 +89,7 @@ public final class SchedulerServices {
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
     var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules,
-        queueRules, ages, engine, deviceRules);
+        queueRules, ages, engine, deviceRules, volumeRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -116,5 +118,6 @@ public final class SchedulerServices {
     queueRules.fix();
     shareRules.fix();
     deviceRules.fix();
+    volumeRules.fix();
   }
 }

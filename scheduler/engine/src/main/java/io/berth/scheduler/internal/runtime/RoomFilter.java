@@ -141,7 +141,9 @@ public final class RoomFilter {
 
   Status domainRejection(RoomHold hold, PodInfo pod) {
     retryLater(List.of(hold), pod);
-    return Status.unresolvable("node(s) had their topology domain " + hold.purpose()).withPlugin(hold.plugin());
+    boolean isVolume = hold.kind() == RoomHold.Kind.REQUEST && held.rivalsForVolumesOf(pod).test(winnerOf(hold));
+    String subject = isVolume ? "the pod's ReadWriteOncePod volume " : "their topology domain ";
+    return Status.unresolvable("node(s) had " + subject + hold.purpose()).withPlugin(hold.plugin());
   }
 
   /** The status names the plugin whose events may make room beside the holds. */

@@ -2,7 +2,7 @@ package io.berth.services.internal.ports;
 
 /** The {@link SchedulingRules} by which the preemptions of one profile's pods differ from those of kube-scheduler. */
 public enum ProfileRule {
-  /** A preemptor holds topology domains, and not only room on its node. */
+  /** A preemptor holds topology domains and its {@code ReadWriteOncePod} volumes, and not only room on its node. */
   HOLDS_DOMAINS,
   /** A search for victims counts the earlier winners in the job's spread constraints, and a winner's cycle does not count later ones. */
   SPREADS_IN_ORDER_OF_WINNERS,

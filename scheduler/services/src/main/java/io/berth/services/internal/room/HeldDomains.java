@@ -17,13 +17,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The topology domains that one pod must not enter, because it could keep the pods of a hold off their nodes. Valid for one cycle. */
+/**
+ * The topology domains that one pod must not enter, because it could keep the pods of a hold off their nodes. A winner's
+ * {@code ReadWriteOncePod} volume closes the whole cluster to its other users. Valid for one cycle.
+ */
 public final class HeldDomains {
   private final RoomTracker room;
   private final ClusterLabels namespaces;
   private final PodInfo pod;
   private final Snapshot snapshot;
   private final Map<String, Map<String, RoomHold>> byKeyAndValue = new LinkedHashMap<>();
+  private final Predicate<PodInfo> isRivalForVolume;
+  private @Nullable RoomHold ofVolume;
 
   /**
    * Finds the domains.
@@ -36,6 +41,7 @@ public final class HeldDomains {
     this.namespaces = room.parts().clusterLabels();
     this.pod = pod;
     this.snapshot = snapshot;
+    this.isRivalForVolume = held.rivalsForVolumesOf(pod);
     List<JobRoom> jobs = closingAmong(precedence.jobsClosingDomainsTo(pod));
     if (held.shortcutCheck().isOn()) {
       held.shortcutCheck().expectSame("the holds that close domains to pod " + pod.key(), jobs,
@@ -71,7 +77,7 @@ public final class HeldDomains {
         return hold;
       }
     }
-    return null;
+    return ofVolume;
   }
 
   /** Returns whether the hold can close a domain to a pod that has no rules of its own. */
@@ -97,6 +103,9 @@ public final class HeldDomains {
       return;
     }
     closeAround(slot.arriving().get(0), slot);
+    if (ofVolume == null && isRivalForVolume.test(winner)) {
+      ofVolume = slot;
+    }
     if (wantsToBeNear(winner, winner) && wantsToBeNear(winner, pod) && isFirstOfItsKind(winner)) {
       closeOtherDomains(slot, node);
     }

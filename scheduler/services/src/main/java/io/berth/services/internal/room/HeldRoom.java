@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.services.internal.ports.ProfileRule;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one store of held room: for the winners of requests, for lost members and replicas, and for the jobs whose turn it is. Filter,
  * devices, queues and the solver read it. A hold also covers the topology domains in which another pod could keep its pods off their nodes,
- * by a hard spread constraint or a required anti-affinity. That of a preemptor does so only with {@link ProfileRule#HOLDS_DOMAINS}.
+ * by a hard spread constraint or a required anti-affinity. That of a winner also covers its {@code ReadWriteOncePod} volumes. That of a
+ * preemptor covers both only with {@link ProfileRule#HOLDS_DOMAINS}.
  *
  * <p>The store keeps the holds and their indexes. {@link RoomPrecedence} decides which of them apply to a pod, and {@link RoomRetries}
  * wakes the pods that they have kept out.
@@ -110,6 +113,18 @@ public final class HeldRoom {
 
   public Optional<TurnGiver> turnGiver() {
     return Optional.ofNullable(turns);
+  }
+
+  /** Returns whether the pod has a {@code ReadWriteOncePod} claim. */
+  public boolean hasExclusiveVolume(PodInfo pod) {
+    return !room.parts().volumeRules().get().exclusiveClaimsOf(pod).isEmpty();
+  }
+
+  /** Returns a test for the pods that use one of this pod's {@code ReadWriteOncePod} claims, and so cannot run at the same time. */
+  public Predicate<PodInfo> rivalsForVolumesOf(PodInfo pod) {
+    List<String> claims = room.parts().volumeRules().get().exclusiveClaimsOf(pod);
+    return other -> !claims.isEmpty() && other.namespace().equals(pod.namespace())
+        && !Collections.disjoint(claims, PodVolumes.persistentClaimNames(other.pod()));
   }
 
   /** Returns the allocation of each claim of a placed pod, in the order of its claims. */
@@ -196,7 +211,8 @@ public final class HeldRoom {
         holdingDomains.add(slot);
       }
     }
-    if ((hold instanceof JobRoom || holdingDomains.contains(hold)) && HeldDomains.hasRules(hold)) {
+    boolean holdsVolume = hold instanceof OpenReservation.Slot slot && hasExclusiveVolume(slot.pod());
+    if ((hold instanceof JobRoom || holdingDomains.contains(hold)) && (holdsVolume || HeldDomains.hasRules(hold))) {
       withRules.add(hold);
     }
     onChange.accept(hold, true);

@@ -9,6 +9,7 @@ import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.ports.VolumeRules;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusals;
 import java.util.function.Supplier;
@@ -26,4 +27,5 @@ public record RoomParts(
     Supplier<QueueRules> queueRules,
     PodAges ages,
     EngineView engine,
-    Supplier<DeviceRules> deviceRules) {}
+    Supplier<DeviceRules> deviceRules,
+    Supplier<VolumeRules> volumeRules) {}
