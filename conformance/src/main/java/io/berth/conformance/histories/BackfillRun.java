@@ -45,9 +45,11 @@ import org.jspecify.annotations.Nullable;
  * only pods that end, no pod that it applies to takes its room, and its job starts when the awaited pods have ended.
  */
 final class BackfillRun implements ThemeRun, WorldObserver {
+  static final Duration LOST_MEMBER_HOLD = Duration.ofSeconds(8);
   /** The independent evaluation has no model of the holds for replicas, which {@code judges/living/services} checks. */
   private static final Map<String, String> ARGS =
-      Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", "8s", "replicaHold", "0s", "newNodeHold", "0s");
+      Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", LOST_MEMBER_HOLD.toSeconds() + "s",
+          "replicaHold", "0s", "newNodeHold", "0s");
   /** For the histories with queues and without these checks. Only the arguments of this plugin turn the holds of queues off. */
   static final Map<String, String> NO_HOLDS =
       Map.of("holdAfter", "1000h", "lostMemberHold", "0s", "replicaHold", "0s", "newNodeHold", "0s");
@@ -175,7 +177,25 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private Stream<JobHold> against(Pod pod) {
     return Stream.concat(holds.values().stream(), now().equals(changedAt) ? fading.stream() : Stream.empty())
         .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !surelyEndsBefore(pod, hold.start())
-            && (isOfNewNodes(hold) || !outranks(pod, hold)));
+            && (isOfNewNodes(hold) || !outranks(pod, hold)) && !(isBetweenPods(hold) && isOfOtherTeam(pod, hold)));
+  }
+
+  /** A job between two of its pods keeps its place only against its own team's younger jobs of equal or lower priority. */
+  private static boolean isBetweenPods(JobHold hold) {
+    return hold.job().startsWith("the replacement of pod ");
+  }
+
+  private boolean isOfOtherTeam(Pod pod, JobHold hold) {
+    return membersOf(hold).stream().allMatch(lost -> others.stream().anyMatch(theme -> theme.separates(pod, lost.pod())));
+  }
+
+  /** Times of creation are in whole seconds, so a job of the same second is not younger. */
+  private boolean mayBeAheadOf(JobHold hold, Pod pod) {
+    boolean isLower = prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod) < priority);
+    String created = pod.getMetadata().getCreationTimestamp();
+    return membersOf(hold).stream().map(PodInfo::pod)
+        .anyMatch(lost -> lost.getMetadata().getOwnerReferences().equals(pod.getMetadata().getOwnerReferences())
+            || (!isLower && (mayBeEarlier(pod, lost) || created.equals(lost.getMetadata().getCreationTimestamp()))));
   }
 
   private static boolean isMember(Pod pod, JobHold hold) {
@@ -289,6 +309,9 @@ final class BackfillRun implements ThemeRun, WorldObserver {
 
   /** At equal priority, a turn yields to a running gang that has lost a member, and to an earlier job of the same queue and size. */
   private boolean mayGoFirst(Pod pod, JobHold hold) {
+    if (isBetweenPods(hold)) {
+      return mayBeAheadOf(hold, pod);
+    }
     if (isForLostMember(hold) || prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod) < priority)) {
       return false;
     }

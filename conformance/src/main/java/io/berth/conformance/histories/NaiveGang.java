@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -68,14 +67,21 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
   }
 
   /**
-   * Returns the gang with only those succeeded members that count for sure: the ones of the controller of all waiting members. Others count
-   * only if the scheduler knows that their pods ran side by side.
+   * Returns the gang with only those succeeded members that count for sure: the ones that ran beside the job of each waiting member. That
+   * job is their own, or has a pod that had started by their start. A history has no Job objects, which would tell of pods that are gone.
    */
   NaiveGang withoutOtherRuns() {
-    Function<Member, List<?>> run = member -> member.pod.getMetadata().getOwnerReferences();
     List<Member> waiting = members.stream().filter(member -> !member.isPlaced()).toList();
     return new NaiveGang(name, leaves, minLeaves, keys, hasTopology, disruption, members.stream()
-        .filter(member -> !PodStates.isEnded(member.pod) || waiting.stream().map(run).allMatch(run.apply(member)::equals)).toList());
+        .filter(member -> !PodStates.isEnded(member.pod) || waiting.stream().allMatch(other -> ranBesideJobOf(other, member))).toList());
+  }
+
+  private boolean ranBesideJobOf(Member waiting, Member succeeded) {
+    Predicate<Member> isOfJob =
+        member -> member.pod.getMetadata().getOwnerReferences().equals(waiting.pod.getMetadata().getOwnerReferences());
+    String start = succeeded.pod.getStatus().getStartTime();
+    return isOfJob.test(succeeded) || (start != null && members.stream().filter(isOfJob.and(member -> PodStates.hasNode(member.pod)))
+        .map(member -> member.pod.getStatus().getStartTime()).anyMatch(own -> own != null && own.compareTo(start) <= 0));
   }
 
   List<Member> running() {

@@ -2,9 +2,7 @@ package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.DefaultPreemption;
@@ -75,7 +73,6 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   void before(Action action) {
-    noteLostPods();
     undisturbed.clear();
     calmFrom = action instanceof Action.Rest ? world.time().now() : Instant.MAX;
     rest.changed();
@@ -257,8 +254,11 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   @Override
-  public void bound(World here, ObjectRef<Pod> pod, String node, WriteOutcome<Pod> outcome, KnownCluster known) {
-    noteLostPods();
+  public void afterEvent(World here) {
+    KnownCluster known = WorldAccess.get().known(here);
+    if (known != null && reader.savesWork && others.stream().anyMatch(theme -> theme instanceof BackfillRun run && run.isEnabled())) {
+      lostPods.follow(known, here.time().now());
+    }
   }
 
   @Override
@@ -388,13 +388,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   private NaiveShares divide(Seen seen, List<Pod> running) {
-    return new NaiveShares(seen, reader, running, noteLostPods(), others, shares.values());
-  }
-
-  /** Must be called once a pod has a node. Returns the {@link LostPods}. */
-  private List<Pod> noteLostPods() {
-    boolean holdsPlaces = reader.savesWork && others.stream().anyMatch(BackfillRun.class::isInstance);
-    return holdsPlaces ? lostPods.at(world.time().now(), Seen.in(world)) : List.of();
+    return new NaiveShares(seen, reader, running, lostPods.at(world.time().now()), others, shares.values());
   }
 
   private void checkShares(NaiveShares naive) {
