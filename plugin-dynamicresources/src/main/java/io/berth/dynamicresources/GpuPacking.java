@@ -68,7 +68,7 @@ public final class GpuPacking {
 
     Scores(Handle handle, GpuNames named, boolean keepServersTogether) {
       manager = DeviceManager.of(handle);
-      packer = new Packer(handle, SchedulerServices.of(handle).clusterLabels, manager, named, keepServersTogether);
+      packer = new Packer(handle, SchedulerServices.of(handle).clusterFacts, manager, named, keepServersTogether);
       Optional.ofNullable(packer.servers()).ifPresent(servers -> manager.rules().packServers(handle.profileName(), servers));
       link = manager.linkOf(handle.profileName());
       link.orderBy(packer::orderFor);

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a gang of four needs two pods. All four are non-preemptible until two are bound. The other two may then borrow. If one of
  * the first two ends, the oldest borrower takes its place.
  *
+ * <p>Bindings are dated to the second. Within one, the smallest pods come first, since the quota was checked for those.
+ *
  * <p>With subgroups, each needed subgroup has its own core. If only some subgroups are needed, those are the first complete ones.
  */
 final class GangCores {
@@ -34,7 +36,7 @@ final class GangCores {
   private static final int MAX_DEPTH = 32;
   private static final Comparator<QueuePod> CORE_FIRST =
       Comparator.comparing((QueuePod pod) -> !isLeader(pod)).thenComparing(pod -> requireNonNull(pod.runsSince()))
-          .thenComparing(QueuePod::key);
+          .thenComparing(QueuePod.SMALLEST_FIRST).thenComparing(QueuePod::key);
 
   private final Map<Minimum, Gang> gangs = new HashMap<>();
   private final Set<Minimum> changed = new LinkedHashSet<>();
@@ -91,7 +93,7 @@ final class GangCores {
     Member before = gangs.computeIfAbsent(minimum, Gang::new).members.put(pod.key(), new Member(pod, preemptible));
     boolean isRankedAlike = before == null ? pod.runsSince() == null
         : Objects.equals(before.pod.runsSince(), pod.runsSince()) && before.pod.isTerminating() == pod.isTerminating()
-            && before.pod.job().equals(pod.job());
+            && before.pod.job().equals(pod.job()) && before.pod.requests().equals(pod.requests());
     if (!isRankedAlike) {
       changed.add(minimum);
     }

@@ -244,7 +244,8 @@ public final class QueueAccounting {
 
   /**
    * Returns whether a pending pod passes its GPU limits only while another pod stays. A claim that its queue is charged already adds nothing,
-   * even above a lowered limit. Without that claim's last user, the pod would be charged itself. Of several users, the first by name must stay.
+   * even above a lowered limit. Without that claim's last user, the pod would be charged itself. Of several users, the one must stay
+   * that is the least likely victim: a protected one, then the highest priority, then the smallest.
    */
   public boolean dependsOnChargeOf(QueuePod pending, QueuePod placed) {
     if (pending.placed() || Collections.disjoint(pending.gpus().claims(), placed.gpus().claims())) {
@@ -253,10 +254,13 @@ public final class QueueAccounting {
     String leaf = membership(pending).queue();
     boolean exceedsLimit = tree.path(leaf).stream().flatMap(queue -> Breach.existing(queue, tree.usage(queue.name())).stream())
         .anyMatch(breach -> breach.bound() == Bound.LIMIT && breach.resource() == QueueResource.GPU);
+    Comparator<QueuePod> stayingFirst = Comparator.comparing((QueuePod user) -> membership(user).preemptible())
+        .thenComparing(user -> job(user).priority(), Comparator.reverseOrder()).thenComparing(QueuePod.SMALLEST_FIRST)
+        .thenComparing(QueuePod::key);
     return exceedsLimit && pending.gpus().claims().stream().filter(claim -> gpus.claimed(claim, "").signum() > 0)
         .anyMatch(claim -> pods(byClaim.get(claim)).stream()
             .filter(user -> user.placed() && !user.isTerminating() && membership(user).queue().equals(leaf))
-            .map(QueuePod::key).min(Comparator.naturalOrder()).equals(Optional.of(placed.key())));
+            .min(stayingFirst).map(QueuePod::key).equals(Optional.of(placed.key())));
   }
 
   /** Returns the part of the pod's demand that consists of claims which one of these other pods of its queue uses too. */

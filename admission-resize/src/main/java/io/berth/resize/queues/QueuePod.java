@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a pod that queue accounting needs. Immutable, and without a reference to the pod object. */
 public final class QueuePod {
+  /** The order of requests: by GPUs, then CPUs, then memory. The devices of claims do not count. */
+  static final Comparator<QueuePod> SMALLEST_FIRST = Comparator.comparing((QueuePod pod) -> pod.requests.get(QueueResource.GPU))
+      .thenComparing(pod -> pod.requests.get(QueueResource.CPU)).thenComparing(pod -> pod.requests.get(QueueResource.MEMORY));
+
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
 
   private final String key;

@@ -71,6 +71,17 @@ final class GangCoresTest {
   }
 
   @Test
+  void sizeDecidesOnlyAmongPodsThatWereBoundInOneSecond() {
+    var accounting = new QueueAccounting();
+    List.of(gang(2, null, List.of()), boundAt(1, member("first").cpu("8")), boundAt(2, member("a").cpu("4")),
+        boundAt(2, member("b").cpu("2")), boundAt(3, member("last"))).forEach(object -> accounting.put(object, RULE));
+    assertThat(coreIn(accounting)).containsExactly("b", "first");
+
+    accounting.put(boundAt(2, member("b").cpu("6")), RULE);
+    assertThat(coreIn(accounting)).containsExactly("a", "first");
+  }
+
+  @Test
   void aLeaderThatComesLateNeedsQuota() {
     assertCore(List.of(gang(1, null, List.of()), boundAt(1, member("a")), member("head").label("ray.io/node-type", "head").obj()),
         "a", "head");

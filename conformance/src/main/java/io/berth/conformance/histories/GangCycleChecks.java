@@ -32,6 +32,8 @@ final class GangCycleChecks implements WorldObserver {
   private final Map<String, Cycle> current = new TreeMap<>();
   /** The cycles of reserved members, by UID, until their binding is requested. */
   private final Map<String, Cycle> reserved = new HashMap<>();
+  /** The gang and leaf of each subgroup that a cycle has given its minimum, under any scheduler. */
+  private final Set<List<String>> completedLeaves = new HashSet<>();
   private Map<String, Integer> attempts = Map.of();
 
   GangCycleChecks(GroupsRun run) {
@@ -140,9 +142,12 @@ final class GangCycleChecks implements WorldObserver {
   private void checkPlacement(World world, KnownCluster known, Cycle cycle) {
     NaiveGang gang = cycle.gang;
     Predicate<Member> stays = member -> cycle.counts(member) && !isVictim(member);
-    if (!gang.isCompleteFor(cycle.nodes.keySet(), stays) && !(gang.looksScaledDown() && gang.members().stream().allMatch(stays))) {
+    boolean isScaledDown = gang.looksScaledDown() || gang.hasOnlyShrunk(leaf -> completedLeaves.contains(List.of(gang.name(), leaf)));
+    if (!gang.isCompleteFor(cycle.nodes.keySet(), stays) && !(isScaledDown && gang.members().stream().allMatch(stays))) {
       world.violated("core", "a cycle places only " + cycle.nodes + " of " + gang);
     }
+    gang.leaves().keySet().stream().filter(leaf -> gang.missing(leaf, stays) == 0)
+        .forEach(leaf -> completedLeaves.add(List.of(gang.name(), leaf)));
     run.count(cycle.placesCore() ? "gangs placed" : "cycles that added members to a gang");
     if (cycle.placesCore() && (gang.hasTopology() || gang.leaves().size() > 1)) {
       run.count("gangs placed with a topology or subgroups");

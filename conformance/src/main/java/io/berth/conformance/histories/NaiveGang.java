@@ -57,7 +57,16 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
    * down, whose minimum is then what exists; see {@code ScaledGangsScenarioTest.aNewSchedulerSeesThatTheGangWasScaledDown}.
    */
   boolean looksScaledDown() {
-    return !hasMinimum(any -> true) && members.stream().anyMatch(member -> PodStates.hasNode(member.pod)) && members.stream()
+    return !hasMinimum(any -> true) && runsUnderReplicaSets();
+  }
+
+  /** Returns the same for subgroups that the gang can do without: each one that has too few pods has had its minimum before. */
+  boolean hasOnlyShrunk(Predicate<String> wasComplete) {
+    return runsUnderReplicaSets() && members.stream().map(Member::leaf).filter(leaf -> missing(leaf, any -> true) > 0).allMatch(wasComplete);
+  }
+
+  private boolean runsUnderReplicaSets() {
+    return members.stream().anyMatch(member -> PodStates.hasNode(member.pod)) && members.stream()
         .allMatch(member -> member.pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> owner.getKind().equals("ReplicaSet")));
   }
 

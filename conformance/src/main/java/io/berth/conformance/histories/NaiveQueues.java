@@ -204,6 +204,11 @@ final class NaiveQueues {
     });
   }
 
+  /** Returns whether the pod may have GPUs that it borrows without a queue. It then stands like the job of a queue without a quota. */
+  boolean mayBorrowWithoutQueue(Pod pod) {
+    return reader.isPreemptibleWithoutQueue(pod) && !reader.isPlaceholder(pod) && gpus.mayHaveGpus(pod);
+  }
+
   private Set<String> remainingPath(Pod pod) {
     Set<String> path = new HashSet<>();
     String name = queueOf(pod);
@@ -288,7 +293,8 @@ final class NaiveQueues {
   private boolean isInMinimum(Pod pod) {
     List<String> first = bound.stream().filter(other -> !other.isMarkedForDeletion() && job(other).equals(job(pod)))
         .sorted(Comparator.comparing((Pod other) -> ObjectTimes.boundAt(other).orElse(Instant.MIN))
-            .thenComparing(other -> other.getMetadata().getName()))
+            .thenComparingLong(other -> reader.takes(other, "gpu")).thenComparingLong(other -> reader.takes(other, "cpu"))
+            .thenComparingLong(other -> reader.takes(other, "memory")).thenComparing(other -> other.getMetadata().getName()))
         .limit(minMember(pod)).map(other -> other.getMetadata().getUid()).toList();
     return !pod.isMarkedForDeletion() && (first.size() < minMember(pod) || first.contains(pod.getMetadata().getUid()));
   }

@@ -307,7 +307,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       return false;
     }
     if (other.isEmpty()) {
-      return most.isOrphanAboveQuota(job.get(0).pod());
+      return most.isOrphanAboveQuota(job.get(0).pod()) || most.mayBorrowWithoutQueue(job.get(0).pod());
     }
     return !most.isWithinQuota(other.get(other.size() - 1))
         || (own.stream().allMatch(withinQuota) && !other.stream().allMatch(most::isWithinQuota))

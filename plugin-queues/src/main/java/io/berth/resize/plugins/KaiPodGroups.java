@@ -31,7 +31,7 @@ import io.berth.resize.queues.PodJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.util.Comparator;
@@ -100,9 +100,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
-    ClusterLabels clusterLabels = services.clusterLabels;
+    ClusterFacts clusterFacts = services.clusterFacts;
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
-      clusterLabels.setTopologyLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
+      clusterFacts.setTopologyLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
           .map(KaiPodGroups::labelsOf).orElse(List.of()));
       groups.rebuildAll();
       jobSets.rebuildAll();

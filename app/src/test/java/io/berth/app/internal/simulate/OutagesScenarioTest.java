@@ -77,6 +77,38 @@ class OutagesScenarioTest {
     assertThat(outcome.minutes("preempted", "guest")).isEmpty();
   }
 
+  /** Two young jobs borrow n0. Without n1, the fair share of each team that only borrows is four GPUs. */
+  private static GpuStory youngBorrowers(Outage outage) {
+    return outage.nodes(2).queue("visitors", 0).at("17m", job("young", "students", 4).pods(2).on("n0"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aShareThatShrinksInAnOutageCostsNoYoungJob(Outage outage) throws IOException {
+    GpuOutcome outcome = play(outage.of("n1", "20m", "21m30s", youngBorrowers(outage)).at("20m5s", job("mine", "visitors", 4)));
+
+    assertThat(outcome.starts("mine")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "young")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"visitors, true, 22", "visitors, false, 20", "research, true, 20"})
+  void onlyABorrowerThatFitsTheNodeWaitsBeforeACheapEviction(String queue, boolean fitsN1, int minute) throws IOException {
+    Work mine = job("mine", queue, 4);
+    GpuOutcome outcome = play(youngBorrowers(Outage.CORDON).step("20m", "cordon: n1").at("20m5s", fitsN1 ? mine : mine.on("n0")));
+
+    assertThat(outcome.minutes("preempted", "young")).containsExactly(minute);
+  }
+
+  @Test
+  void aBorrowerDoesNotWaitToSpareAPlaceholder() throws IOException {
+    GpuStory story = Outage.CORDON.nodes(2).add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: spare}, value: -10}")
+        .add("{apiVersion: v1, kind: Pod, metadata: {name: spare}, spec: {schedulerName: berth, priorityClassName: spare,"
+            + " nodeSelector: {kubernetes.io/hostname: n0}, containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]}}");
+
+    assertThat(play(story.step("20m", "cordon: n1").at("20m5s", job("mine", "students", 4))).starts("mine")).containsExactly(20);
+  }
+
   @Test
   void itIsToldOfTheNodeAndOfTheEndOfItsWait() throws IOException {
     GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", job("mine", "research", 8));

@@ -99,6 +99,19 @@ final class SharedClaimsScenarioTest {
     assertThat(outcome.nodesOf("urgent")).hasSize(starts ? 1 : 0);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, b, ', priorityClassName: high'", "b, a, ', priorityClassName: high'", "a, b, ''", "b, a, ''"})
+  void aPodAboveItsLimitPreemptsAUserOfItsClaimIfAnotherStays(String large, String small, String classOfSmall) throws IOException {
+    GpuInput input = withClaim(new GpuInput().deviceNode("n0", GpuInput.DRIVER, 1, "")).queue("q", "quota: 0, limit: 1")
+        .add(pod(large, "q", "cpu: 40", CLAIM)).add(pod(small, "q", "cpu: 1", CLAIM + classOfSmall));
+
+    Outcome outcome = play(input, "{at: 4m, patch: queue/q, with: {spec: {resources: {gpu: {limit: 0}}}}},"
+        + "{at: 5m, create: " + pod("urgent", "q", "cpu: 40", CLAIM + ", priorityClassName: high") + "}");
+
+    assertThat(evicted(outcome)).containsExactly(large);
+    assertThat(outcome.nodesOf("urgent")).containsExactly("n0");
+  }
+
   /** The other node is full, so that the replacement seems to lack only room. */
   @ParameterizedTest
   @CsvSource({"true, ResourceClaim stays with pod default/user-", "false, ReadWriteOncePod volume stays with pod default/user-"})

@@ -2,7 +2,7 @@ package io.berth.dynamicresources.internal.packing;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ final class Domains {
   private static final Use NONE = new Use(0, 0);
 
   private final Handle handle;
-  private final ClusterLabels clusterLabels;
+  private final ClusterFacts clusterFacts;
   private final Map<String, Counted> byNode = new HashMap<>();
   /** By the values of the levels' labels, from the widest down to the domain. */
   private final Map<List<String>, Use> byDomain = new HashMap<>();
@@ -49,9 +49,9 @@ final class Domains {
 
   private record Counted(List<String> path, Use use) {}
 
-  Domains(Handle handle, ClusterLabels clusterLabels) {
+  Domains(Handle handle, ClusterFacts clusterFacts) {
     this.handle = handle;
-    this.clusterLabels = clusterLabels;
+    this.clusterFacts = clusterFacts;
   }
 
   void changed(String node) {
@@ -66,8 +66,8 @@ final class Domains {
 
   /** Catches up with the snapshot, and returns whether the cluster has a topology. */
   boolean update(Function<NodeInfo, NodeState> states) {
-    if (!levels.equals(clusterLabels.topologyLevels())) {
-      levels = clusterLabels.topologyLevels();
+    if (!levels.equals(clusterFacts.topologyLevels())) {
+      levels = clusterFacts.topologyLevels();
       byNode.clear();
       byDomain.clear();
       handle.snapshot().nodes().forEach(node -> changed(node.name()));

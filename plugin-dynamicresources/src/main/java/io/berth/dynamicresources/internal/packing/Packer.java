@@ -20,7 +20,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.devices.DeviceClassResolver;
 import io.berth.objects.internal.gpus.GpuNames;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import io.berth.services.internal.ports.ServerPacking;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -56,12 +56,12 @@ public final class Packer implements NodeChanges.Listener {
    *
    * @param named the extended resources and drivers that count as GPUs
    */
-  public Packer(Handle handle, ClusterLabels clusterLabels, DeviceState devices, GpuNames named, boolean keepServersTogether) {
+  public Packer(Handle handle, ClusterFacts clusterFacts, DeviceState devices, GpuNames named, boolean keepServersTogether) {
     this.devices = devices;
     scarce = new ScarceResources(named, devices, handle);
     reader = new ShapeReader(scarce, devices, DeviceClassResolver.of(handle));
     census = new Census(handle, reader);
-    domains = new Domains(handle, clusterLabels);
+    domains = new Domains(handle, clusterFacts);
     sharing = handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY);
     inventory = new Inventory(scarce, sharing);
     handle.informer(ResourceKind.DEVICE_CLASSES).addHandler(ResourceEventHandler.onChange(changed -> classesChanged = true));

@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class NodeOutages {
   private final Map<String, Outage> outages = new LinkedHashMap<>();
   /** For each unreachable node that may return, when the work of its pods is given up. */
   private final Map<String, Instant> silences = new LinkedHashMap<>();
+  private final Set<String> unreachable = new TreeSet<>();
 
   /** A version of a node, with the GPUs that no taint of a device closes. */
   record Offer(Node node, double gpus) {
@@ -69,6 +72,11 @@ public final class NodeOutages {
     } else {
       Offer known = offers.get(name);
       update(name, new Offer(node, known == null ? gpus.openOn(name).doubleValue() : known.gpus));
+    }
+    if (node != null && NodeStates.isUnreachable(node)) {
+      unreachable.add(name);
+    } else {
+      unreachable.remove(name);
     }
     if (node == null || !NodeStates.mayReturn(node)) {
       outages.remove(name);
@@ -141,8 +149,12 @@ public final class NodeOutages {
   }
 
   boolean isUnreachable(String node) {
-    Offer offer = offers.get(node);
-    return offer != null && NodeStates.isUnreachable(offer.node);
+    return unreachable.contains(node);
+  }
+
+  /** Returns the names of the unreachable nodes, sorted. */
+  public Stream<String> unreachableNodes() {
+    return unreachable.stream();
   }
 
   /** Returns when the node's room is given up, if the node is away. */

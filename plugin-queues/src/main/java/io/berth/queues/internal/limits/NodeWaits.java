@@ -148,6 +148,25 @@ public final class NodeWaits {
         .map(until -> isAnyAway ? PreemptionRefusals.awayNodes(nodes, until) : PreemptionRefusals.startingNodes(nodes, until)).orElse(null);
   }
 
+  /**
+   * Returns why a job that would borrow waits for the room of a node that is away, even before a cheap eviction; or {@code null}. The fair
+   * shares lack that node, so the victims' queue may be above its share only until the node is back.
+   */
+  public @Nullable Refusal insteadOfLoan(Choice choice, PodInfo pod, ExpectedRooms rooms) {
+    if (!queues.outages().areAnyAwaited() || !mayWaitForKnownNodes(pod)) {
+      return null;
+    }
+    PodGroupState gang = handle.podGroups().of(pod);
+    EvictionHarm loss = choice.price().loss();
+    double idle = idleTimeOf(gang, WaitAllowance.IN_ALL).gpuSeconds();
+    boolean savesWork = idle > 0 ? loss.gpuSeconds() > 2 * idle : loss.gpuSeconds() + loss.cpuSeconds() > 0;
+    if (!savesWork || !mayMembersWait(choice)) {
+      return null;
+    }
+    List<String> nodes = expectedNodesFor(choice, gang, rooms, false);
+    return endOfWait(pod, nodes, queues.outages()::endOf).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
+  }
+
   /** As {@link #insteadOf}, for a job at a limit. It must evict in any case, so it waits only for a node that has cheaper victims. */
   @Nullable Refusal insteadOfAtLimit(Choice choice, PodInfo pod) {
     if (!queues.outages().areAnyAwaited() || !mayWaitForKnownNodes(pod) || !isWorthAWait(choice, pod, WaitAllowance.IN_ALL)) {
@@ -296,9 +315,10 @@ public final class NodeWaits {
   }
 
   private boolean isWorthAWait(Choice choice, PodInfo pod, Duration wait) {
-    if (!CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod), wait), choice.price().loss())) {
-      return false;
-    }
+    return CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod), wait), choice.price().loss()) && mayMembersWait(choice);
+  }
+
+  private boolean mayMembersWait(Choice choice) {
     List<PodInfo> members = membersInPlaceOfVictims(choice);
     return !members.isEmpty() && members.stream().map(member -> member.withNodeName("")).noneMatch(queues.vacancies()::isReplacement);
   }

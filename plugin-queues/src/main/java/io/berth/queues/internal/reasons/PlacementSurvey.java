@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
@@ -31,6 +32,7 @@ import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
@@ -87,6 +89,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private final EngineView engine;
   private final Supplier<DeviceRules> deviceRules;
   private final RoomPrecedence precedence;
+  private final HeldRoom held;
   private final EmptyCluster emptyCluster;
   private final Refusals refusals;
   private final RejectionKinds kinds;
@@ -119,6 +122,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     this.engine = services.engine;
     this.deviceRules = services.deviceRules;
     this.precedence = services.precedence;
+    this.held = services.held;
     kinds = services.rejectionKinds;
     refusals = services.refusals;
     refusals.setSurvey(this);
@@ -148,7 +152,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       blockInQueue = blocks;
       blockForEver = lastingBlocks;
       outlook = new EvictionOutlook(handle, engine, searches);
-      lostClaims = new ClaimsOfLostPods(handle);
+      lostClaims = new ClaimsOfLostPods(handle.lister(ResourceKind.RESOURCE_CLAIMS), held, all.outages());
     }
   }
 

@@ -265,6 +265,9 @@ final class ReclaimRound {
       return nodes.insteadOfOtherQueues(choice, first, expectedRooms);
     }
     Refusal wait = nodes.insteadOf(choice, first, expectedRooms);
+    if (wait == null && !shared.limits.gangs().standingOf(first).ownsAnyLevel()) {
+      wait = nodes.insteadOfLoan(choice, first, expectedRooms);
+    }
     if (wait == null) {
       wait = nodes.untilVictimsCanRestart(choice, first);
     }

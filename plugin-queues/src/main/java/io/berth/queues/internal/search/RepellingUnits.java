@@ -6,7 +6,6 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.VictimPrice;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ final class RepellingUnits {
     this.pod = pod;
     this.offer = offer;
     spread = SpreadWinners.hardConstraints(pod).toList();
-    usesItsVolume = SchedulerServices.of(offer.inventory.handle).held.rivalsForVolumesOf(pod);
+    usesItsVolume = offer.inventory.services.held.rivalsForVolumesOf(pod);
     for (PricedUnit unit : offer.where(each -> !domainsClosedBy(each).isEmpty())) {
       domainsClosedBy(unit).forEach(domain -> byDomain.computeIfAbsent(domain, unused -> new ArrayList<>()).add(unit));
     }

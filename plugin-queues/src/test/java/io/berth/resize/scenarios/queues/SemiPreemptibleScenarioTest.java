@@ -60,6 +60,14 @@ final class SemiPreemptibleScenarioTest {
         .when("the quota rises", stage -> stage.update(queue("b", "", 2))).after(SETTLE).then(placed("b", 4)).run();
   }
 
+  /** The pods are bound in one second, and the name of the large one sorts first. */
+  @Test
+  void aLargeBorrowerStaysOutOfTheCoreWhileSmallPodsThatStartedWithItSuffice() {
+    cluster(7, 2).arrives(member(in("b", "b-large", 4)), member(in("b", "b0", 1)), member(in("b", "b1", 1)), member(in("b", "b2", 1)))
+        .after(LONG).then(placed("b", 4)).when("a pod of the core ends", stage -> stage.delete("b0")).after(LONG)
+        .arrives(in("a", "owner", 5)).after(LONG).then(evicted("b-large")).then(placed("owner", 1)).run();
+  }
+
   @Test
   void theOtherPodsBecomeTheCoreWhenTheFirstOnesHaveGone() {
     cluster(4, 4).arrives(members(4)).after(LONG).when("two end", stage -> stage.delete("b0").delete("b1")).after(LONG)

@@ -80,7 +80,7 @@ public final class InterPodAffinity
     this.handle = handle;
     this.args = args;
     namespaces = new Namespaces(handle);
-    SchedulerServices.of(handle).clusterLabels.readNamespacesFrom(namespaces::labelsOf);
+    SchedulerServices.of(handle).clusterFacts.readNamespacesFrom(namespaces::labelsOf);
     this.index = index;
   }
 

@@ -44,7 +44,7 @@ final class VolumeRestrictions extends VolumePlugin implements PreFilterExtensio
 
   VolumeRestrictions(Handle handle) {
     super(VolumePlugins.VOLUME_RESTRICTIONS, handle);
-    SchedulerServices.of(handle).volumeRules.provide(this::exclusiveClaimsOf);
+    SchedulerServices.of(handle).clusterFacts.readExclusiveClaimsFrom(this::exclusiveClaimsOf);
   }
 
   private List<String> exclusiveClaimsOf(PodInfo pod) {

@@ -6,7 +6,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.LateBound;
@@ -18,7 +18,6 @@ import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.ports.ShareRules;
-import io.berth.services.internal.ports.VolumeRules;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
@@ -67,12 +66,11 @@ public final class SchedulerServices {
   public final ProtectionEnds protectionEnds = new ProtectionEnds();
   public final PendingPluginTimers pendingTimers = new PendingPluginTimers();
   public final PlanPremises planPremises = new PlanPremises();
-  public final ClusterLabels clusterLabels = new ClusterLabels();
+  public final ClusterFacts clusterFacts = new ClusterFacts();
   public final LateBound<SchedulingRules> rules = new LateBound<>("scheduling rules", SchedulingRules.UPSTREAM);
   public final LateBound<QueueRules> queueRules = new LateBound<>("rules of the queues", QueueRules.NONE);
   public final LateBound<ShareRules> shareRules = new LateBound<>("rules of fair share", ShareRules.NONE);
   public final LateBound<DeviceRules> deviceRules = new LateBound<>("rules for devices", DeviceRules.NONE);
-  public final LateBound<VolumeRules> volumeRules = new LateBound<>("rules for volumes", VolumeRules.NONE);
 
   /**
    * Creates the services of an engine.
@@ -88,8 +86,8 @@ public final class SchedulerServices {
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules,
-        queueRules, ages, engine, deviceRules, volumeRules);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterFacts, rules,
+        queueRules, ages, engine, deviceRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -118,6 +116,5 @@ public final class SchedulerServices {
     queueRules.fix();
     shareRules.fix();
     deviceRules.fix();
-    volumeRules.fix();
   }
 }

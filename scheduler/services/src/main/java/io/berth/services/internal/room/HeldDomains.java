@@ -6,7 +6,7 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldDomains {
   private final RoomTracker room;
-  private final ClusterLabels namespaces;
+  private final ClusterFacts namespaces;
   private final PodInfo pod;
   private final Snapshot snapshot;
   private final Map<String, Map<String, RoomHold>> byKeyAndValue = new LinkedHashMap<>();
@@ -38,7 +38,7 @@ public final class HeldDomains {
   public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, Predicate<String> ignored) {
     RoomPrecedence precedence = held.room.precedence();
     this.room = held.room;
-    this.namespaces = room.parts().clusterLabels();
+    this.namespaces = room.parts().clusterFacts();
     this.pod = pod;
     this.snapshot = snapshot;
     this.isRivalForVolume = held.rivalsForVolumesOf(pod);

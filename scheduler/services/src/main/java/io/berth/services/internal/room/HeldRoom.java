@@ -117,12 +117,12 @@ public final class HeldRoom {
 
   /** Returns whether the pod has a {@code ReadWriteOncePod} claim. */
   public boolean hasExclusiveVolume(PodInfo pod) {
-    return !room.parts().volumeRules().get().exclusiveClaimsOf(pod).isEmpty();
+    return !room.parts().clusterFacts().exclusiveClaimsOf(pod).isEmpty();
   }
 
   /** Returns a test for the pods that use one of this pod's {@code ReadWriteOncePod} claims, and so cannot run at the same time. */
   public Predicate<PodInfo> rivalsForVolumesOf(PodInfo pod) {
-    List<String> claims = room.parts().volumeRules().get().exclusiveClaimsOf(pod);
+    List<String> claims = room.parts().clusterFacts().exclusiveClaimsOf(pod);
     return other -> !claims.isEmpty() && other.namespace().equals(pod.namespace())
         && !Collections.disjoint(claims, PodVolumes.persistentClaimNames(other.pod()));
   }

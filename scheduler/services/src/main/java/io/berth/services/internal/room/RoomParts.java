@@ -1,7 +1,7 @@
 package io.berth.services.internal.room;
 
 import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ClusterFacts;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.PodAges;
@@ -9,7 +9,6 @@ import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
-import io.berth.services.internal.ports.VolumeRules;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusals;
 import java.util.function.Supplier;
@@ -22,10 +21,9 @@ public record RoomParts(
     CustomLimits customLimits,
     ProtectionEnds protectionEnds,
     SearchFailures searchFailures,
-    ClusterLabels clusterLabels,
+    ClusterFacts clusterFacts,
     Supplier<SchedulingRules> rules,
     Supplier<QueueRules> queueRules,
     PodAges ages,
     EngineView engine,
-    Supplier<DeviceRules> deviceRules,
-    Supplier<VolumeRules> volumeRules) {}
+    Supplier<DeviceRules> deviceRules) {}

@@ -1,13 +1,18 @@
 package io.berth.services.internal.ports;
 
+import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The labels on kinds that only one plugin watches: those of namespaces, and the levels of the topology. For the scheduler's thread. */
-public final class ClusterLabels {
+/**
+ * Facts about kinds that only one plugin watches: the labels of namespaces, the levels of the topology, and the claims that only one pod
+ * may use. For the scheduler's thread.
+ */
+public final class ClusterFacts {
   private Function<String, Map<String, String>> namespaces = name -> Map.of("kubernetes.io/metadata.name", name);
   private List<String> topologyLevels = List.of();
+  private Function<PodInfo, List<String>> exclusiveClaims = pod -> List.of();
 
   public void readNamespacesFrom(Function<String, Map<String, String>> labelsByName) {
     namespaces = labelsByName;
@@ -25,5 +30,14 @@ public final class ClusterLabels {
   /** Returns the keys of the node labels that name the domains, the widest first. Empty if the cluster has no topology. */
   public List<String> topologyLevels() {
     return topologyLevels;
+  }
+
+  public void readExclusiveClaimsFrom(Function<PodInfo, List<String>> namesByPod) {
+    exclusiveClaims = namesByPod;
+  }
+
+  /** Returns the names of the pod's {@code ReadWriteOncePod} claims. Empty without the plugin that enforces this mode. */
+  public List<String> exclusiveClaimsOf(PodInfo pod) {
+    return exclusiveClaims.apply(pod);
   }
 }
