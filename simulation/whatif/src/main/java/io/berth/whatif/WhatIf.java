@@ -254,8 +254,9 @@ public final class WhatIf {
 
   /**
    * Returns a copy that finds some columns of the job log by these titles, as with {@code Map.of("team", "vc")}. The keys are
-   * {@code submit}, {@code team}, {@code gpus}, {@code run_time}, {@code time_limit} and {@code job_id}. The last two are not read if their
-   * title is empty. The key {@code workers} names a column with the number of a job's pods; {@code gpus} then counts for each of them.
+   * {@code submit}, {@code team}, {@code gpus}, {@code run_time}, {@code time_limit}, {@code checkpoint_interval} and {@code job_id}. The
+   * last three are not read if their title is empty. The key {@code workers} names a column with the number of a job's pods; {@code gpus}
+   * then counts for each of them.
    */
   public WhatIf withJobLogColumns(Map<String, String> titles) {
     return with(copy -> copy.jobLogColumns = Map.copyOf(titles));

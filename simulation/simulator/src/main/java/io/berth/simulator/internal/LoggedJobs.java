@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record LoggedJobs(List<Row> jobs, @Nullable Instant start, int steps, Map<String, String> titles, List<String> ignoredColumns,
     List<String> unreadLimits, List<Doubt> doubts) {
+  public static final Duration SHORTEST_CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
+
 
   /**
    * One job. Its GPUs or run time are 0 if the log has none.
@@ -28,7 +30,7 @@ public record LoggedJobs(List<Row> jobs, @Nullable Instant start, int steps, Map
    * @param workers the number of pods that share them evenly; 0 if the log does not say
    */
   public record Row(int line, String id, Duration submission, String team, int gpus, int workers, Duration runTime,
-      @Nullable Duration timeLimit, Allocation allocation) {}
+      @Nullable Duration timeLimit, @Nullable Duration checkpointInterval, Allocation allocation) {}
 
   /** The meaning of a row's list of resources, where the log is an export of Slurm. */
   public enum Allocation {

@@ -18,13 +18,15 @@ final class JobLogColumns {
   static final String GPUS = "gpus";
   static final String RUN_TIME = "run_time";
   static final String TIME_LIMIT = "time_limit";
+  static final String CHECKPOINT_INTERVAL = "checkpoint_interval";
   static final String JOB_ID = "job_id";
   static final String ELIGIBLE = "eligible";
   static final String STATE = "state";
   static final String END = "end";
   static final String WORKERS = "workers";
   static final List<String> REQUIRED = List.of(SUBMIT, TEAM, GPUS, RUN_TIME);
-  static final List<String> ALL = List.of(SUBMIT, TEAM, GPUS, RUN_TIME, TIME_LIMIT, JOB_ID, ELIGIBLE, STATE, END, WORKERS);
+  static final List<String> ALL =
+      List.of(SUBMIT, TEAM, GPUS, RUN_TIME, TIME_LIMIT, CHECKPOINT_INTERVAL, JOB_ID, ELIGIBLE, STATE, END, WORKERS);
 
   private static final String SECONDS = "\\(?(s|secs?|seconds)\\)?";
   private static final String MINUTES = "\\(?(mins?|minutes)\\)?";
@@ -67,6 +69,8 @@ final class JobLogColumns {
       new Synonym(TIME_LIMIT, "time_?limit" + IN_SECONDS),
       new Synonym(TIME_LIMIT, "time_?limit_?(raw|" + MINUTES + ")"),
       new Synonym(TIME_LIMIT, "time_?limit" + IN_OTHER_UNIT),
+      new Synonym(CHECKPOINT_INTERVAL, "checkpoint_?interval" + IN_SECONDS),
+      new Synonym(CHECKPOINT_INTERVAL, "checkpoint_?interval" + IN_OTHER_UNIT),
       new Synonym(JOB_ID, "jobid"),
       new Synonym(JOB_ID, "jobidraw"),
       new Synonym(JOB_ID, "id"));

@@ -1,5 +1,6 @@
 package io.berth.simulator.internal.joblog;
 
+import static io.berth.simulator.internal.joblog.JobLogColumns.CHECKPOINT_INTERVAL;
 import static io.berth.simulator.internal.joblog.JobLogColumns.ELIGIBLE;
 import static io.berth.simulator.internal.joblog.JobLogColumns.END;
 import static io.berth.simulator.internal.joblog.JobLogColumns.GPUS;
@@ -130,6 +131,7 @@ final class JobLogReading {
   private List<LoggedJobs.Row> jobs(List<CsvTable.Row> rows, TimeColumn submissions) {
     var runTimes = new TimeColumn(RUN_TIME, rows);
     var limits = new TimeColumn(TIME_LIMIT, rows.stream().filter(this::hasLimit).toList());
+    var intervals = new TimeColumn(CHECKPOINT_INTERVAL, rows.stream().filter(row -> hasValue(row, CHECKPOINT_INTERVAL)).toList());
     List<LoggedJobs.Row> jobs = new ArrayList<>();
     for (CsvTable.Row row : rows) {
       int gpus = hasValue(row, GPUS) ? gpus(row) : 0;
@@ -138,10 +140,14 @@ final class JobLogReading {
       Duration arrival = played || hasValue(row, SUBMIT) ? arrival(row, submissions) : Duration.ZERO;
       String team = played ? row.name(TEAM) : row.text(TEAM);
       Duration limit = hasLimit(row) ? optional(row, TIME_LIMIT, cells -> timeLimit(cells, limits)) : Duration.ZERO;
+      Duration interval = hasValue(row, CHECKPOINT_INTERVAL)
+          ? optional(row, CHECKPOINT_INTERVAL, cells -> checkpointInterval(cells, intervals))
+          : Duration.ZERO;
       int workers = titles.containsKey(WORKERS) && played ? workers(row, gpus) : 0;
       if (row.isUsable()) {
         jobs.add(new LoggedJobs.Row(row.line(), text(row, JOB_ID), arrival, team, gpus * Math.max(1, workers), workers, runTime,
-            limit.isZero() ? null : limit, gpus > 0 ? Allocation.PLAIN : allocationWithoutGpus(row, runTime)));
+            limit.isZero() ? null : limit, interval.isZero() ? null : interval,
+            gpus > 0 ? Allocation.PLAIN : allocationWithoutGpus(row, runTime)));
       }
       if (played) {
         guessIfInexact(row);
@@ -173,11 +179,26 @@ final class JobLogReading {
   private static Duration timeLimit(CsvTable.Row row, TimeColumn limits) {
     Duration limit = limits.duration(row);
     String text = row.text(TIME_LIMIT);
-    if (!limit.isZero() && TimeColumn.NUMBER.matcher(text).matches() && JobLogColumns.unitOf(row.title(TIME_LIMIT)).isEmpty()) {
+    if (!limit.isZero() && lacksUnit(row, TIME_LIMIT)) {
       row.wrong(TIME_LIMIT, "\"" + text + "\" may be seconds, or minutes as in Slurm",
           "name the column time_limit_s or time_limit_min, or ignore it with --job-log-columns time_limit=");
     }
     return limit;
+  }
+
+  private static Duration checkpointInterval(CsvTable.Row row, TimeColumn intervals) {
+    Duration interval = intervals.duration(row);
+    String text = "\"" + row.text(CHECKPOINT_INTERVAL) + "\"";
+    if (!interval.isZero() && lacksUnit(row, CHECKPOINT_INTERVAL)) {
+      row.wrong(CHECKPOINT_INTERVAL, text + " may be seconds, or training steps", "write it like 30m, or name the column checkpoint_interval_s");
+    } else if (!interval.isZero() && interval.compareTo(LoggedJobs.SHORTEST_CHECKPOINT_INTERVAL) < 0) {
+      row.wrong(CHECKPOINT_INTERVAL, text + " is less than a minute", "write at least 1m");
+    }
+    return interval;
+  }
+
+  private static boolean lacksUnit(CsvTable.Row row, String column) {
+    return TimeColumn.NUMBER.matcher(row.text(column)).matches() && JobLogColumns.unitOf(row.title(column)).isEmpty();
   }
 
   /** Reads a cell of an optional column; zero if it is unclear. */

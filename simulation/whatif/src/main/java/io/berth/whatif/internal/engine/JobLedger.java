@@ -23,8 +23,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -47,6 +49,7 @@ final class JobLedger {
   private final Set<String> changed = new LinkedHashSet<>();
   private Predicate<Pod> followed = pod -> true;
   private Supplier<List<RefusedPods.Wait>> withoutPods = List::of;
+  private Function<Pod, Optional<Instant>> lastCheckpoint = pod -> Optional.empty();
   private boolean hasRunTimes;
 
   JobLedger(VirtualTime time, SimulatedGangs gangs, ResizeSimulation queues) {
@@ -58,6 +61,7 @@ final class JobLedger {
   /** Starts to follow the pods. Call it before the scheduler starts. */
   void follow(ControlPlane plane) {
     withoutPods = plane.refusedPods()::withoutPods;
+    lastCheckpoint = plane.checkpoints()::lastOf;
     Consumer<Pod> added = pod -> {
       PodHistory.Replica replica = plane.history().replica(uid(pod));
       if (replica != null && PodStates.isActive(pod) && followed.test(pod)) {
@@ -109,6 +113,7 @@ final class JobLedger {
       attempt.start(time.now());
     }
     attempt.update(pod, time.now());
+    lastCheckpoint.apply(pod).ifPresent(attempt::saved);
     if (deleted || PodStates.isFinished(pod)) {
       if (attempt.hasStarted() && unassigned.containsKey(uid(pod))) {
         form(pod, List.of());

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ final class JobRecord {
     private Charge charge = new Charge("", BigDecimal.ZERO);
     private Instant countedUntil;
     private BigDecimal gpuMillis = BigDecimal.ZERO;
+    /** The part of the GPU time that lies before the pod's last checkpoint. */
+    private BigDecimal savedGpuMillis = BigDecimal.ZERO;
 
     Attempt(Pod pod, Instant created) {
       this.pod = pod;
@@ -75,6 +78,17 @@ final class JobRecord {
     void charge(Charge value, Instant now) {
       countUntil(now);
       charge = value;
+    }
+
+    /** Notes the pod's last checkpoint. One from before the run saves none of the counted time. */
+    void saved(Instant checkpoint) {
+      if (started != null) {
+        savedGpuMillis = savedGpuMillis.max(charge.gpus().multiply(BigDecimal.valueOf(Duration.between(started, checkpoint).toMillis())));
+      }
+    }
+
+    private BigDecimal lostGpuMillis() {
+      return isLost() ? gpuMillis.subtract(savedGpuMillis).max(BigDecimal.ZERO) : BigDecimal.ZERO;
     }
 
     void end(Instant now) {
@@ -168,17 +182,17 @@ final class JobRecord {
     return Stream.concat(restartWaits.stream(), Stream.ofNullable(waits ? interrupted : null).map(since -> Duration.between(since, now)));
   }
 
-  /** Returns the GPUs times the milliseconds of the pods that have succeeded, still run, or are servers. */
+  /** Returns the GPUs times the milliseconds of the pods that have succeeded, still run or are servers, and of all saved work. */
   BigDecimal usefulGpuMillis() {
-    return gpuMillis(attempts.stream().filter(attempt -> !attempt.isLost()));
+    return sum(attempt -> attempt.gpuMillis).subtract(lostGpuMillis());
   }
 
-  /** Returns the GPUs times the milliseconds of the other pods, with their grace periods. */
+  /** Returns the GPUs times the milliseconds of the other pods since their last checkpoints, with their grace periods. */
   BigDecimal lostGpuMillis() {
-    return gpuMillis(attempts.stream().filter(Attempt::isLost));
+    return sum(Attempt::lostGpuMillis);
   }
 
-  private static BigDecimal gpuMillis(Stream<Attempt> some) {
-    return some.map(attempt -> attempt.gpuMillis).reduce(BigDecimal.ZERO, BigDecimal::add);
+  private BigDecimal sum(Function<Attempt, BigDecimal> part) {
+    return attempts.stream().map(part).reduce(BigDecimal.ZERO, BigDecimal::add);
   }
 }

@@ -4,6 +4,7 @@ import io.berth.framework.selector.NodeTaint;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.timeline.TimeText;
+import io.berth.whatif.internal.workload.Checkpoints;
 import io.berth.whatif.internal.workload.RunTimes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
@@ -18,15 +19,17 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Job for a row of a job log. Several pods are a gang. Evictions never fail it, and an evicted pod starts again from zero. It requests
- * only GPUs, since the log does not say what else it needs.
+ * The Job for a row of a job log. Several pods are a gang. Evictions never fail it, and an evicted pod starts again from its last
+ * checkpoint. It requests only GPUs, since the log does not say what else it needs.
  */
 record TrainingJob(String name, String queue, LoggedJobs.Row row, JobFit.Pods shape) {
   static final String NAMESPACE = "default";
@@ -47,7 +50,7 @@ record TrainingJob(String name, String queue, LoggedJobs.Row row, JobFit.Pods sh
         .endRule()
         .endPodFailurePolicy()
         .withNewTemplate()
-        .withNewMetadata().addToAnnotations(RunTimes.ANNOTATION, TimeText.of(row.runTime())).endMetadata()
+        .withNewMetadata().withAnnotations(podAnnotations()).endMetadata()
         .withNewSpec().withSchedulerName(scheduler).withRestartPolicy("Never").withActiveDeadlineSeconds(deadlineSeconds())
         .withTolerations(shape.kind().taints().stream().map(TrainingJob::toleration).distinct().toList())
         .addNewContainer().withName("main").withImage("example.com/train").withResources(resources).endContainer()
@@ -55,6 +58,12 @@ record TrainingJob(String name, String queue, LoggedJobs.Row row, JobFit.Pods sh
         .endTemplate()
         .endSpec()
         .build();
+  }
+
+  private Map<String, String> podAnnotations() {
+    Map<String, String> annotations = new LinkedHashMap<>(Map.of(RunTimes.ANNOTATION, TimeText.of(row.runTime())));
+    Optional.ofNullable(row.checkpointInterval()).ifPresent(interval -> annotations.put(Checkpoints.ANNOTATION, TimeText.of(interval)));
+    return annotations;
   }
 
   /**

@@ -67,6 +67,7 @@ public final class ControlPlane {
   private final Applier applier;
   private final Ownership ownership = new Ownership();
   private final PodHistory history;
+  private final Checkpoints checkpoints;
   private final Set<String> createdNodes = new LinkedHashSet<>();
   private final Set<String> failedAtStart = new HashSet<>();
   private final List<Shortfall> leftOut = new ArrayList<>();
@@ -81,10 +82,11 @@ public final class ControlPlane {
     this.time = time;
     this.problems = problems;
     history = new PodHistory(cluster);
+    checkpoints = new Checkpoints(history, time::now);
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, loop::changed);
     injected = new InjectedContainers(cluster, problems);
-    kubelets = new Kubelets(cluster, informers.asCluster(), time, pod -> !informers.isOmitted(pod));
+    kubelets = new Kubelets(cluster, informers.asCluster(), time, checkpoints, pod -> !informers.isOmitted(pod));
     var admission = new KubeletAdmission(cluster, kubelets);
     refusedPods = new RefusedPods(cluster, time::now);
     operators = new OperatorReactions(cluster, informers, loop, problems);
@@ -338,6 +340,10 @@ public final class ControlPlane {
 
   public PodHistory history() {
     return history;
+  }
+
+  public Checkpoints checkpoints() {
+    return checkpoints;
   }
 
   /** Returns the names of the nodes that {@link #apply} has created. */

@@ -58,19 +58,19 @@ public final class Kubelets implements KubeletEnvironment {
    * @param client the cluster, with watches that call their sinks in the order in which they were opened
    * @param served the pods for which the kubelets are responsible
    */
-  Kubelets(InMemoryCluster cluster, Cluster client, Timers timers, Predicate<Pod> served) {
+  Kubelets(InMemoryCluster cluster, Cluster client, Timers timers, Checkpoints checkpoints, Predicate<Pod> served) {
     this.cluster = cluster;
     this.client = client;
     this.served = served;
     disks = new ExclusiveDisks(cluster);
-    ends = new TimedEnds(cluster, timers);
+    ends = new TimedEnds(cluster, timers, checkpoints);
     departures = new Departures(cluster, timers);
     kubelet = KubeletAccess.get().kubelet(client, timers, new ImmediateExecutor(), WITHOUT_DELAYS, this);
   }
 
   /** Starts kubelets that only end deleted pods, for a trace or a recording, which has all other changes of its pods. */
   public static Kubelets startForReplay(InMemoryCluster cluster, Timers timers) {
-    var kubelets = new Kubelets(cluster, cluster, timers, Pod::isMarkedForDeletion);
+    var kubelets = new Kubelets(cluster, cluster, timers, new Checkpoints(new PodHistory(cluster), timers::now), Pod::isMarkedForDeletion);
     kubelets.start();
     return kubelets;
   }
@@ -237,7 +237,7 @@ public final class Kubelets implements KubeletEnvironment {
     if (pods != null) {
       pods.remove(pod.getMetadata().getUid());
     }
-    ends.forget(pod);
+    ends.deleted(pod);
     departures.forget(pod);
     release(pod);
   }

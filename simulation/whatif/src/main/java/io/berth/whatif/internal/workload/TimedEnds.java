@@ -18,22 +18,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which running pods end. A pod succeeds when its {@linkplain RunTimes run time} is over. If its {@code activeDeadlineSeconds}
- * are over first, its kubelet stops it, and it fails after its grace period.
+ * The times at which running pods end. A pod succeeds when its {@linkplain RunTimes run time} is over, less the work that its
+ * predecessors have {@linkplain Checkpoints saved}. If its {@code activeDeadlineSeconds} are over first, its kubelet stops it, and it fails
+ * after its grace period.
  */
 final class TimedEnds {
   private static final long DEFAULT_GRACE_SECONDS = 30;
 
   private final InMemoryCluster cluster;
   private final Timers timers;
+  private final Checkpoints checkpoints;
   private final Instant runStart;
   private final Map<String, End> byUid = new HashMap<>();
   /** When each pod that a run waits for was scheduled to end, by UID; the earliest first. */
   private final Map<String, Long> awaited = new LinkedHashMap<>();
 
-  TimedEnds(InMemoryCluster cluster, Timers timers) {
+  TimedEnds(InMemoryCluster cluster, Timers timers, Checkpoints checkpoints) {
     this.cluster = cluster;
     this.timers = timers;
+    this.checkpoints = checkpoints;
     runStart = timers.now();
   }
 
@@ -65,14 +68,18 @@ final class TimedEnds {
   /** Sets, moves or cancels the end of a bound pod. The kubelet of a missing or unreachable node cannot report an end. */
   void changed(Pod pod) {
     String uid = pod.getMetadata().getUid();
-    End end = PodStates.isActive(pod) && PodStates.phase(pod).equals("Running") ? endOf(pod) : null;
-    if (end != null && !Kubelets.isReachable(cluster.node(PodStates.node(pod)))) {
-      end = null;
+    boolean works = PodStates.isActive(pod) && PodStates.phase(pod).equals("Running") && isTimed(pod)
+        && Kubelets.isReachable(cluster.node(PodStates.node(pod)));
+    if (works) {
+      checkpoints.works(pod, startOf(pod));
+    } else {
+      checkpoints.stopped(pod);
     }
+    End end = works ? endOf(pod) : null;
     if (Objects.equals(end, byUid.get(uid))) {
       return;
     }
-    forget(pod);
+    cancel(pod);
     if (end != null) {
       byUid.put(uid, end);
       if (RunTimes.isGiven(pod) && !isReplacedForEver(pod)) {
@@ -81,7 +88,12 @@ final class TimedEnds {
     }
   }
 
-  void forget(Pod pod) {
+  void deleted(Pod pod) {
+    checkpoints.stopped(pod);
+    cancel(pod);
+  }
+
+  private void cancel(Pod pod) {
     awaited.remove(pod.getMetadata().getUid());
     byUid.remove(pod.getMetadata().getUid());
   }
@@ -91,14 +103,24 @@ final class TimedEnds {
     return owner != null && !owner.getKind().equals("Job") && Workloads.kind(owner).isPresent();
   }
 
+  private static boolean isTimed(Pod pod) {
+    Map<String, String> annotations = pod.getMetadata().getAnnotations();
+    return annotations.containsKey(RunTimes.ANNOTATION) || annotations.containsKey(Checkpoints.ANNOTATION)
+        || pod.getSpec().getActiveDeadlineSeconds() != null;
+  }
+
+  private Instant startOf(Pod pod) {
+    return pod.getStatus().getStartTime() == null ? runStart : Instant.parse(pod.getStatus().getStartTime());
+  }
+
   private @Nullable End endOf(Pod pod) {
     Duration runTime = RunTimes.of(pod);
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
     if (runTime == null && seconds == null) {
       return null;
     }
-    Instant start = pod.getStatus().getStartTime() == null ? runStart : Instant.parse(pod.getStatus().getStartTime());
-    Instant done = runTime == null ? Instant.MAX : start.plus(runTime);
+    Instant start = startOf(pod);
+    Instant done = runTime == null ? Instant.MAX : start.plus(runTime).minus(checkpoints.inheritedBy(pod));
     Instant deadline = seconds == null ? Instant.MAX : deadline(start, Math.min(seconds, Integer.MAX_VALUE));
     if (!done.isAfter(deadline)) {
       return new End(done, false);
