@@ -12,7 +12,7 @@ from stories import STORIES
 EXAMPLES = {"gpu": ["gpu-cluster"], "shipped": ["gpu-cluster"], "lws": ["gpu-cluster"], "opsche": ["opsche"], "both": ["gpu-cluster", "opsche"]}
 SHORTER = {"gpu-cluster": {"FairShare": {"defaultReclaimMinRuntime": "20s", "defaultPreemptMinRuntime": "20s"},
                            "Backfill": {"replicaHold": "20s", "holdAfter": "50s", "lostMemberHold": "20s"},
-                           "StaleGangEviction": {"stalenessGracePeriod": "50s"}},
+                           "StaleGangEviction": {"stalenessGracePeriod": "50s", "startErrorPeriod": "60s"}},
            "opsche": {"OPSche": {"minPendingTime": "10s", "periodicInterval": "2s"}}}
 INTERRUPTIONS = ["handover", "restart", "crash"]
 GROUPS = ["gpu", *INTERRUPTIONS, "opsche", "both", "lws", "shipped"]

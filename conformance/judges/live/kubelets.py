@@ -1,7 +1,8 @@
 """A stand-in for all kubelets. It also notes what happens to each pod.
 
 A pod's annotations say how it behaves: ready-after and stops-after are seconds, and stop-code is its exit code on SIGTERM.
-With several numbers in stops-after, the pods of a workload take them in turn."""
+With several numbers in stops-after, the pods of a workload take them in turn. With waits-with, its container first
+waits with that reason, for the seconds in waits-for."""
 import collections
 import concurrent.futures
 import dataclasses
@@ -83,6 +84,13 @@ class Kubelets:
             "containerStatuses": [{"name": "main", "image": "app", "imageID": "", "ready": ready, "restartCount": 0, "state": state}]}},
             tolerate=[404, 409, 422])
 
+    def wait(self, uid, reason, seconds, ready_after):
+        if pod := self.pods.get(uid):
+            self.plane.call("PATCH", self.path(pod) + "/status", {"metadata": {"uid": uid}, "status": {"startTime": stamp(),
+                "containerStatuses": [{"name": "main", "image": "app", "imageID": "", "ready": False, "restartCount": 0,
+                                       "state": {"waiting": {"reason": reason}}}]}}, tolerate=[404, 409])
+            self.later(seconds, self.start, uid, ready_after)
+
     def start(self, uid, ready_after):
         """The second report waits for the first, which would otherwise undo it on a busy machine."""
         self.report(uid, "Running", False)
@@ -124,7 +132,11 @@ class Kubelets:
                 life.messages.append((now, message, conditions["PodScheduled"].get("reason")))
             if pod["spec"].get("nodeName") and life.bound is None:
                 life.node, life.bound = pod["spec"]["nodeName"], now
-                self.later(0.2, self.start, uid, float(notes.get(NOTE + "ready-after", 1)))
+                ready_after = float(notes.get(NOTE + "ready-after", 1))
+                if NOTE + "waits-with" in notes:
+                    self.later(0.2, self.wait, uid, notes[NOTE + "waits-with"], float(notes[NOTE + "waits-for"]), ready_after)
+                else:
+                    self.later(0.2, self.start, uid, ready_after)
             if conditions.get("Ready", {}).get("status") == "True" and life.ready is None:
                 life.ready = now
             if conditions.get("DisruptionTarget", {}).get("status") == "True" and not life.cause:

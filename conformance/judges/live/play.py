@@ -62,7 +62,7 @@ class Play:
         self.apply({"apiVersion": "scheduling.run.ai/v2", "kind": "Queue", "metadata": {"name": f"{self.name}-{name}", "labels": {POOL: self.name}},
                     "spec": {"resources": {"cpu": free, "memory": free, "gpu": {"quota": quota, "limit": limit, "overQuotaWeight": 1}}}})
 
-    def template(self, app, gpus=2, cpu=1, image="v1", priority=None, grace=6, ready=1, stops=None, scheduler=None, **more):
+    def template(self, app, gpus=2, cpu=1, image="v1", priority=None, grace=6, ready=1, stops=None, waits=None, scheduler=None, **more):
         resources = {"requests": {"cpu": str(cpu)}}
         spec = {"schedulerName": scheduler or self.scheduler, "terminationGracePeriodSeconds": grace, **more,
                 "containers": [{"name": "main", "image": "example.com/app:" + image, "resources": resources}]}
@@ -77,7 +77,8 @@ class Play:
             spec["resourceClaims"], resources["claims"] = [{"name": "gpu", "resourceClaimTemplateName": f"gpus-{gpus}"}], [{"name": "gpu"}]
         elif gpus:
             resources["limits"] = {"nvidia.com/gpu": str(gpus)}
-        notes = {"gpus": gpus, "ready-after": ready, **({} if stops is None else {"stops-after": stops, "stop-code": 0})}
+        notes = {"gpus": gpus, "ready-after": ready, **({} if stops is None else {"stops-after": stops, "stop-code": 0}),
+                 **({} if waits is None else dict(zip(("waits-with", "waits-for"), waits)))}
         return {"metadata": {"labels": {"app": app}, "annotations": {NOTE + key: str(value) for key, value in notes.items()}}, "spec": spec}
 
     def job(self, name, queue, size=1, app="guest", priority="train", group=None, **pod):

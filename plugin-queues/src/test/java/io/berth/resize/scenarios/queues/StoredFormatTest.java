@@ -55,7 +55,7 @@ final class StoredFormatTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
-    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs"})
+    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -88,6 +88,8 @@ final class StoredFormatTest {
           "lostJobs": [{"gang": "j", "pods": [{"metadata": {"name": "q", "namespace": "n", "uid": "q"}, "spec": {"nodeName": "n"}}],
             "devices": {"q": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}],
           "grownGangs": [{"gang": "g", "running": 3}],
+          "startErrors": [{"pod": "u", "since": "TIME"}],
+          "yieldingGangs": [{"gang": "g", "reason": "ImagePullBackOff", "until": "TIME"}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
             "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
         .replace("TIME", time.now().minus(ofMinutes(60)).toString());

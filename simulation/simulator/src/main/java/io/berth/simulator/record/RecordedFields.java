@@ -16,6 +16,7 @@ import static io.berth.simulator.record.Field.unlessEmpty;
 import static io.berth.simulator.record.Field.word;
 
 import io.berth.framework.internal.ExtraResources;
+import io.berth.objects.internal.StartError;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -162,7 +163,8 @@ final class RecordedFields {
 
   private static final Field CONTAINER_STATUS =
       objectWithMoreThan("name", "name", name("container"), "allocatedResources", resources(), "resources", REQUESTS,
-          "state", unlessEmpty(object("running", presence(), "terminated", object("finishedAt", amount()))));
+          "state", unlessEmpty(object("running", presence(), "terminated", object("finishedAt", amount()),
+              "waiting", unlessEmpty(object("reason", oneOf(StartError.REASONS.toArray(String[]::new)))))));
   private static final Field EXTENDED_CLAIM_STATUS =
       object(
           "resourceClaimName", name("claim"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.objects.internal.KindCatalogue;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RecordedKindTest {
@@ -13,5 +14,13 @@ class RecordedKindTest {
         .map(entry -> entry.kind().toString()).toList();
 
     assertThat(RecordedKind.ALL).map(recorded -> recorded.kind().toString()).containsExactlyInAnyOrderElementsOf(scheduling);
+  }
+
+  @Test
+  void anAnonymisedPodKeepsTheReasonOfAStartErrorWithoutItsMessage() {
+    Map<String, Object> waiting = Map.of("reason", "ImagePullBackOff", "message", "Back-off pulling image secret");
+    Map<String, Object> pod = Map.of("status", Map.of("containerStatuses", List.of(Map.of("name", "c", "state", Map.of("waiting", waiting)))));
+
+    assertThat(RecordedFields.POD.copy(pod, new Anonymiser())).asString().contains("waiting={reason=ImagePullBackOff}");
   }
 }

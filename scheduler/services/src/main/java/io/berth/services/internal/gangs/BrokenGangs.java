@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
  * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
  * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
- * {@linkplain Scaling scaled} is not broken.
+ * {@linkplain Scaling scaled} is not broken. A {@linkplain StalledGangs stalled} gang is, while a job waits for its room.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.
@@ -66,6 +67,7 @@ public final class BrokenGangs {
   private final Map<String, GrownGang> grown = new TreeMap<>();
   private final Set<String> evicting = new HashSet<>();
   private @Nullable PodGroupIndex groups;
+  private Optional<StalledGangs> stalled = Optional.empty();
   private BiPredicate<IndexedGroup, Duration> awaitsNodes = (gang, overdue) -> false;
 
   /** A gang whose minimum was raised above its running members, and their number. No object shows that it has not lost any. */
@@ -103,6 +105,14 @@ public final class BrokenGangs {
     periodByProfile.put(profile, period);
   }
 
+  /** Lets the profile's gangs count as broken if a required member has been unable to start for this long. */
+  public void setStartErrorPeriod(String profile, Duration period) {
+    if (stalled.isEmpty()) {
+      stalled = Optional.of(new StalledGangs(handle, room.parts().storedState(), this::changed));
+    }
+    stalled.orElseThrow().setPeriod(profile, period);
+  }
+
   /** Adds a test for a gang that may still wait for nodes. It gets the time since the end of the grace period. */
   public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
     awaitsNodes = awaitsNodes.or(test);
@@ -133,9 +143,17 @@ public final class BrokenGangs {
     }
   }
 
+  private List<PodInfo> strandedIn(IndexedGroup gang) {
+    return Stream.concat(gang.stranded().stream(), stalled.stream().flatMap(gangs -> gangs.strandedIn(gang).stream())).distinct().toList();
+  }
+
+  private Optional<String> whyStalled(IndexedGroup gang) {
+    return stalled.flatMap(gangs -> gangs.causeOf(gang));
+  }
+
   private void changed(IndexedGroup gang) {
     noteGrowth(gang);
-    List<PodInfo> pods = gang.stranded();
+    List<PodInfo> pods = strandedIn(gang);
     Outage outage = broken.get(gang);
     Instant now = handle.timers().now();
     if (pods.isEmpty()) {
@@ -188,7 +206,7 @@ public final class BrokenGangs {
   }
 
   private void warn(IndexedGroup gang, Outage outage) {
-    List<PodInfo> pods = requireNonNull(groups).current(gang).stranded();
+    List<PodInfo> pods = strandedIn(requireNonNull(groups).current(gang));
     if (pods.isEmpty() || !outage.equals(broken.get(gang))) {
       return;
     }
@@ -196,7 +214,8 @@ public final class BrokenGangs {
       after(RETRY, () -> warn(gang, outage));
       return;
     }
-    String message = "gang " + gang.root().name() + " is below its minimum, and keeps " + podsInWords(pods) + " running"
+    String message = "gang " + gang.root().name()
+        + whyStalled(gang).map(cause -> " cannot start: " + cause).orElse(" is below its minimum, and keeps " + podsInWords(pods) + " running")
         + (outage.gracePeriod.isNegative() ? "" : "; it is evicted after " + outage.gracePeriod.toSeconds() + "s in this state")
         + (afterBackoff(gang, outage).isAfter(handle.timers().now()) ? "; the backoff of its Job is waited out first" : "")
         + gang.stuckMembers();
@@ -209,13 +228,14 @@ public final class BrokenGangs {
   }
 
   private void evictOverdue(IndexedGroup gang) {
+    stalled.ifPresent(gangs -> gangs.confirm(gang));
     changed(requireNonNull(groups).current(gang));
     Outage outage = broken.get(gang);
     if (outage == null || outage.gracePeriod.isNegative()) {
       return;
     }
     Instant limit = handle.timers().now().minus(outage.gracePeriod);
-    List<PodInfo> due = gang.stranded().stream()
+    List<PodInfo> due = strandedIn(gang).stream()
         .filter(pod -> !outage.since.getOrDefault(pod.uid(), Instant.MAX).isAfter(limit) && !evicting.contains(pod.uid())).toList();
     if (due.isEmpty()) {
       return;
@@ -226,11 +246,14 @@ public final class BrokenGangs {
       after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
       return;
     }
-    if (!handle.planning().isRunning() || gang.scaling.isUndecided() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))) {
+    if (!handle.planning().isRunning() || gang.scaling.isUndecided() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))
+        || stalled.filter(gangs -> gangs.mayHaveRecovered(gang)).isPresent()) {
       after(RETRY, () -> evictOverdue(gang));
       return;
     }
-    String cause = "gang " + gang.root().name() + " has been below its minimum for " + outage.gracePeriod.toSeconds() + "s";
+    String cause = "gang " + gang.root().name() + whyStalled(gang).map(why -> " cannot start: " + why)
+        .orElse(" has been below its minimum for " + outage.gracePeriod.toSeconds() + "s");
+    stalled.ifPresent(gangs -> gangs.evicting(gang));
     record(due.get(0), "GangEvicted", cause + "; evicting " + podsInWords(due) + gang.stuckMembers());
     due.forEach(pod -> evict(pod, "Evicted because " + cause, () -> evictOverdue(gang)));
   }

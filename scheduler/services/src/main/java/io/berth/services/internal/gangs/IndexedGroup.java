@@ -590,7 +590,19 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
 
   @Override
   public List<PodInfo> stranded() {
-    Set<PodGroupInfo> lacking = count(Member.Phase.BOUND) == 0 ? Set.of() : root.tree().filter(this::isShort).collect(Collectors.toSet());
+    return strandedIn(count(Member.Phase.BOUND) == 0 ? Set.of() : root.tree().filter(this::isShort).collect(Collectors.toSet()));
+  }
+
+  /** Returns the members that would be stranded if some did not count. Those are among them, if the gang needs them. */
+  List<PodInfo> strandedWithout(Predicate<PodInfo> useless) {
+    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(placed().stream().filter(useless).toList());
+    Set<PodGroupInfo> lacking = root.tree()
+        .filter(node -> hasMinimum(node) && !node.hasMinimum(leaf -> placedIn(leaf) - lost.getOrDefault(leaf, List.of()).size()))
+        .collect(Collectors.toSet());
+    return strandedIn(lacking);
+  }
+
+  private List<PodInfo> strandedIn(Set<PodGroupInfo> lacking) {
     return lacking.isEmpty() || runs.anyHasSucceeded()
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));

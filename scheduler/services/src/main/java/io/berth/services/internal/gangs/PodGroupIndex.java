@@ -73,6 +73,8 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, IndexedGroup> groups = new HashMap<>();
   /** The runs of the groups that have no pod while a Job replaces theirs, by ID. */
   private final Map<String, Runs> pasts = new HashMap<>();
+  /** The reasons of {@link #setHold}, by ID. */
+  private final Map<String, String> holds = new HashMap<>();
   private final Instant createdAt;
   private final Set<Member> marked = new LinkedHashSet<>();
   private final Map<String, Set<Member>> byRun = new HashMap<>();
@@ -436,7 +438,15 @@ public final class PodGroupIndex implements PodGroups {
       return member == null || member.blocked.isEmpty() ? null : member.blocked;
     }
     String quorum = member.group.missingQuorum(pod);
-    return quorum == null ? member.group.hold : quorum;
+    if (quorum != null) {
+      return quorum;
+    }
+    return member.group.hold == null ? holds.get(member.group.id) : member.group.hold;
+  }
+
+  /** Holds the pending members of the group with this ID, also future ones, or with {@code null} ends that. Returns whether they were held. */
+  boolean setHold(String id, @Nullable String reason) {
+    return (reason == null ? holds.remove(id) : holds.put(id, reason)) != null;
   }
 
   /** Takes in the reported changes, and runs their callbacks. Each query does so first. */
