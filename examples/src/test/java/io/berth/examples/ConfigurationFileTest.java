@@ -63,7 +63,7 @@ final class ConfigurationFileTest {
       assertThat(scheduler.watches()).contains(KaiQueue.KIND.all());
       assertThat(check.ask(FitQuestion.ofPods(List.of(large.obj()))).reason().orElseThrow()).contains("limit");
     }
-    scenario.strict().with(queue).arrives(large, pod("small").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("1"))
+    scenario.with(queue).arrives(large, pod("small").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("1"))
         .then(stage -> {
           ScenarioAssertions.assertThat(stage.pod("large")).isPending();
           ScenarioAssertions.assertThat(stage.pod("small")).isOn("n1");
@@ -149,7 +149,7 @@ final class ConfigurationFileTest {
     var printed = new ByteArrayOutputStream();
     System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
     try {
-      Scenario.withNodes(node("n1")).strict().using(new MyScheduler()).withConfiguration(write(folder, "")).arrives(pod("p")).run();
+      Scenario.withNodes(node("n1")).using(new MyScheduler()).withConfiguration(write(folder, "")).arrives(pod("p")).run();
     } finally {
       System.setErr(original);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class DevicesScenarioTest {
   @Test
   void aPreemptorsDevicesAreHeldUntilItsVictimsClaimIsReleased() {
-    Scenario.withNodes(node("n1")).strict().gate(FeatureGates.DRA_PREEMPTION, true)
+    Scenario.withNodes(node("n1")).gate(FeatureGates.DRA_PREEMPTION, true)
         .with(deviceClass("gpu"), slice("n1", "gpu-0", "gpu-1"))
         .with(claim("old", "gpu", 1), claim("both", "gpu", 2), claim("spare", "gpu", 1))
         .arrives(pod("victim").claims("old"))
@@ -38,7 +38,7 @@ final class DevicesScenarioTest {
 
   @Test
   void aPlacedPodHasAllocatedDevicesButNoHeldOnes() {
-    Scenario.withNodes(node("n1")).strict().with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("c", "gpu", 1))
+    Scenario.withNodes(node("n1")).with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("c", "gpu", 1))
         .arrives(pod("p").claims("c"))
         .then(stage -> assertThat(stage.devicesAllocatedTo("default/c")).containsExactly("n1/gpu-0"))
         .then(stage -> assertThat(stage.devicesHeldFor("p")).isEmpty())

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class FrozenNamespacesScenarioTest {
   @Test
   void aPodGoesToTheNodeThatFits() {
-    var outcome = Scenario.withNodes(node("n1").cpu("2"), node("n2").cpu("4")).strict()
+    var outcome = Scenario.withNodes(node("n1").cpu("2"), node("n2").cpu("4"))
         .running(pod("low").cpu("3").on("n2"))
         .using("FrozenNamespaces", FrozenNamespaces::new)
         .schedule(pod("high").cpu("2"));
@@ -28,7 +28,7 @@ class FrozenNamespacesScenarioTest {
 
   @Test
   void aPodOfAFrozenNamespaceWaitsUntilItThaws() {
-    Scenario.withNodes(node("n1").cpu("2")).strict()
+    Scenario.withNodes(node("n1").cpu("2"))
         .with(namespace("default", "frozen", "true"))
         .using("FrozenNamespaces", FrozenNamespaces::new)
         .arrives(pod("p").cpu("1"))
@@ -41,7 +41,7 @@ class FrozenNamespacesScenarioTest {
 
   @Test
   void thePodThatMissedTheThawStartsWhenTheWatchIsBack() {
-    Scenario.withNodes(node("n1").cpu("2")).strict()
+    Scenario.withNodes(node("n1").cpu("2"))
         .with(namespace("default", "frozen", "true"))
         .using("FrozenNamespaces", FrozenNamespaces::new)
         .arrives(pod("p").cpu("1"))
@@ -58,7 +58,7 @@ class FrozenNamespacesScenarioTest {
 
   @Test
   void aSchedulerThatCrashesInTheMiddleOfABindingBindsOnce() {
-    Scenario.withNodes(node("n1").cpu("2")).strict()
+    Scenario.withNodes(node("n1").cpu("2"))
         .using("FrozenNamespaces", FrozenNamespaces::new)
         .when("a binding's answer is lost", stage -> {
           stage.faults().arm(WriteFault.answerLost(Duration.ofSeconds(5)).on(Verb.BIND).atMost(1));

@@ -51,11 +51,6 @@ class FrozenNamespacesTest {
   @Nested
   class KeepsTheContractOfFilterPlugins extends FilterContract<FrozenNamespaces> {
     @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
-    @Override
     protected FrozenNamespaces create(Handle handle) {
       return new FrozenNamespaces(handle);
     }
@@ -68,11 +63,6 @@ class FrozenNamespacesTest {
 
   @Nested
   class WakesWhomItHasTurnedDown extends EnqueueContract<FrozenNamespaces> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected FrozenNamespaces create(Handle handle) {
       return new FrozenNamespaces(handle);

@@ -18,7 +18,7 @@ final class GpuClusterSampleTest {
   void oneCallKeepsPodsWithinTheLimitOfTheirQueue() {
     Profile profile = DefaultProfile.builder("berth").enable(GpuCluster.NAME, GpuCluster.factory()).build();
 
-    Scenario.withNodes(node("n1").cpu("4")).strict().withProfile(profile)
+    Scenario.withNodes(node("n1").cpu("4")).withProfile(profile)
         .with(KaiQueue.of("team", "").withLimit("cpu", 1000))
         .arrives(pod("large").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("2"))
         .arrives(pod("small").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("1"))
@@ -30,7 +30,7 @@ final class GpuClusterSampleTest {
   void anArgumentReachesItsPlugin() {
     PluginFactory strict = GpuCluster.factory(Map.of("QueueCapacity", Map.of("requireQueue", true)));
 
-    Scenario.withNodes(node("n1").cpu("4")).strict().using(GpuCluster.NAME, strict).arrives(pod("unlabelled").cpu("1"))
+    Scenario.withNodes(node("n1").cpu("4")).using(GpuCluster.NAME, strict).arrives(pod("unlabelled").cpu("1"))
         .then(stage -> assertThat(stage.pod("unlabelled")).isHeldBecause("queue")).run();
   }
 }

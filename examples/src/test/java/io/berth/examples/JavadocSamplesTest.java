@@ -77,7 +77,7 @@ final class JavadocSamplesTest {
 
   @Test
   void aDeviceIsHeldForItsPreemptor() {
-    Scenario.withNodes(node("n1")).strict().gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
+    Scenario.withNodes(node("n1")).gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
         .with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("old", "gpu", 1), claim("new", "gpu", 1))
         .running(pod("batch").claims("old").on("n1"))
         .arrives(pod("urgent").priority(10).claims("new"))
@@ -95,14 +95,14 @@ final class JavadocSamplesTest {
     PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim(spareDatabases);
     PluginFactory preemption = DefaultPreemption.factory(DefaultPreemptionArgs.from(Map.of()), rules);
 
-    assertThat(Scenario.withNodes(node("n1").cpu("2")).strict().using(DefaultPreemption.NAME, preemption)
+    assertThat(Scenario.withNodes(node("n1").cpu("2")).using(DefaultPreemption.NAME, preemption)
         .running(pod("db").label("database", "yes").cpu("1").on("n1"), pod("web").priority(1).cpu("1").on("n1"))
         .schedule(pod("urgent").priority(9).cpu("1"))).evictsExactly("web");
   }
 
   @Test
   void aPlanMovesAPod() {
-    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict()
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"))
         .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
         .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
         .arrives(pod("large").cpu("4"))
@@ -113,7 +113,7 @@ final class JavadocSamplesTest {
 
   @Test
   void aQueueHoldsAPodAboveItsLimit() {
-    Scenario.withNodes(node("n1").cpu("8")).strict()
+    Scenario.withNodes(node("n1").cpu("8"))
         .using(QueueCapacity.NAME, QueueCapacity.factory())
         .with(KaiQueue.of("team", "").withLimit("cpu", 4000))
         .arrives(pod("large").label("kai.scheduler/queue", "team").cpu("5"))

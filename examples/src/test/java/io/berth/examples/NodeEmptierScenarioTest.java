@@ -28,7 +28,7 @@ class NodeEmptierScenarioTest {
 
   private static Scenario fullNode() {
     return Scenario.fromManifests(Path.of("src/test/resources/full-node.yaml")).withConfiguration(Path.of("config/opsche.yaml"))
-        .strict().inThisOrderOnly().after(Duration.ofMinutes(10))
+        .inThisOrderOnly().after(Duration.ofMinutes(10))
         .when("two nodes join", stage -> stage.create(node("n2").cpu("6").obj()).create(node("n3").cpu("6").obj()))
         .when("n1 is cordoned",
             stage -> stage.cluster().update(stage.cluster().node("n1").edit().editOrNewSpec().withUnschedulable(true).endSpec().build()))

@@ -29,7 +29,9 @@ import io.berth.simulator.VirtualTime;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.whatif.WhatIf;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,14 +89,14 @@ final class OneConfigurationTest {
       assertThat(cluster.pod("large").getStatus().getConditions().get(0).getMessage()).contains("limit");
       assertThat(check.ask(FitQuestion.ofPods(List.of(large.obj()))).reason().orElseThrow()).contains("limit");
     }
-    scenario.strict().with(queue).arrives(large).then(stage -> assertThat(stage.pod("large")).isHeldBecause("limit")).run();
+    scenario.with(queue).arrives(large).then(stage -> assertThat(stage.pod("large")).isHeldBecause("limit")).run();
     assertThat(whatIf.apply(List.of(large.obj())).run().pending().get(0).message()).contains("limit");
   }
 
   @Test
   void aScenarioRunsTheProfileOfTheApplication() {
     KaiQueue team = KaiQueue.of("team", "").withQuota("cpu", 2000).withLimit("cpu", 4000).withWeight("cpu", 2).withMinRuntimes("5m", "10m");
-    Scenario.withNodes(node("n1").cpu("8")).strict().withProfile(profile()).with(team)
+    Scenario.withNodes(node("n1").cpu("8")).withProfile(profile()).with(team)
         .arrives(pod("large").schedulerName("berth").label("kai.scheduler/queue", "team").cpu("5"))
         .then(stage -> assertThat(stage.pod("large")).isHeldBecause("limit"))
         .run();
@@ -102,7 +104,7 @@ final class OneConfigurationTest {
 
   @Test
   void aTypedArgumentReachesItsPlugin() {
-    Scenario.withNodes(node).strict().withProfile(profile()).arrives(pod("unlabelled").schedulerName("berth").cpu("1"))
+    Scenario.withNodes(node).withProfile(profile()).arrives(pod("unlabelled").schedulerName("berth").cpu("1"))
         .then(stage -> assertThat(stage.pod("unlabelled")).isHeldBecause("queue")).run();
   }
 
@@ -113,7 +115,7 @@ final class OneConfigurationTest {
         .enable(GpuCluster.NAME, GpuCluster.factory(queues, FairShareArgs.DEFAULT, BackfillArgs.DEFAULT))
         .build();
 
-    Scenario.withNodes(node).strict().withProfile(profile).with(queue).arrives(pod("unlabelled").schedulerName("berth").cpu("1"), large)
+    Scenario.withNodes(node).withProfile(profile).with(queue).arrives(pod("unlabelled").schedulerName("berth").cpu("1"), large)
         .after(Duration.ofMinutes(1))
         .then(stage -> assertThat(stage.pod("unlabelled")).isHeldBecause("queue"))
         .then(stage -> assertThat(stage.cluster().get(queue).getStatus()).isNotNull()).run();
@@ -136,5 +138,19 @@ final class OneConfigurationTest {
         .withMessageStartingWith("missing.yaml: is not on the class path");
     assertThatIllegalArgumentException().isThrownBy(() -> SchedulerConfiguration.loadResource("/full-node.yaml"))
         .withMessageContainingAll("full-node.yaml", "KubeSchedulerConfiguration");
+  }
+
+  @Test
+  void aQueueFromAManifestAdmitsNothingOfAResourceWhoseLimitItOmits() {
+    String manifest = """
+        apiVersion: scheduling.run.ai/v2
+        kind: Queue
+        metadata: {name: team}
+        spec: {resources: {gpu: {limit: 8}}}
+        """;
+    Scenario.withNodes(node("n1").cpu("8")).using(QueueCapacity.NAME, QueueCapacity.factory())
+        .with(new KubernetesSerialization().unmarshal(manifest, GenericKubernetesResource.class))
+        .arrives(pod("small").label("kai.scheduler/queue", "team").cpu("1"))
+        .then(stage -> assertThat(stage.pod("small")).isHeldBecause("limit")).run();
   }
 }

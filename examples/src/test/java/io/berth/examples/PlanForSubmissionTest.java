@@ -60,7 +60,7 @@ class PlanForSubmissionTest {
       """)
   void thePlannerLeavesOutWhatSubmitWouldDiscard(String app, int orderedPods, int maxMoves, boolean protectServices, PlanState end) {
     OpscheArgs args = OpscheArgs.builder().maxMoves(maxMoves).protectServices(protectServices).build();
-    Scenario.fromManifests(Path.of("src/test/resources/full-node.yaml")).strict().inThisOrderOnly()
+    Scenario.fromManifests(Path.of("src/test/resources/full-node.yaml")).inThisOrderOnly()
         .using(Opsche.NAME, Opsche.factory(args)).using(DefaultPreemption.NAME, protecting(app))
         .when("the budget goes, and the ordered set shrinks", stage -> {
           stage.cluster().list(ResourceKind.POD_DISRUPTION_BUDGETS).forEach(stage.cluster()::delete);

@@ -25,7 +25,7 @@ class WhatIfSamplesTest {
 
   @Test
   void aScenarioGoesOnWhereASimulationEnds() {
-    Scenario.fromManifests(Path.of("manifests/two-zones")).strict()
+    Scenario.fromManifests(Path.of("manifests/two-zones"))
         .when("a node is tainted",
             stage -> stage.changeNode("east-1",
                 node -> node.editOrNewSpec().addNewTaint().withKey("repair").withEffect("NoExecute").endTaint().endSpec()))

@@ -13,6 +13,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeHandle;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 import static io.berth.testkit.Fixtures.node;
@@ -86,11 +87,14 @@ class FakePostFilterTest {
   }
 
   @Test
-  void aStrictHandleFailsForAPeriodicTaskThatThrows() {
-    handle.strict().every(Duration.ofSeconds(1), () -> {
-      throw new IllegalStateException("boom");
+  void aHandleFailsForAPeriodicTaskThatThrowsUnlessThatIsAllowed() {
+    var runs = new AtomicInteger();
+    handle.every(Duration.ofSeconds(1), () -> {
+      throw new IllegalStateException("boom " + runs.incrementAndGet());
     });
 
     assertThatIllegalStateException().isThrownBy(() -> handle.time().advance(Duration.ofSeconds(1))).withMessageContaining("boom");
+    handle.allowPluginExceptions().time().advance(Duration.ofSeconds(2));
+    assertThat(runs).hasValue(3);
   }
 }

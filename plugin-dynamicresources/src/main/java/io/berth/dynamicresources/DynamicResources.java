@@ -83,7 +83,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile. This is called <em>claim nomination</em>:
  *
  * <pre>{@code
- * Scenario.withNodes(node("n1")).strict().gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
+ * Scenario.withNodes(node("n1")).gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
  *     .with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("old", "gpu", 1), claim("new", "gpu", 1))
  *     .running(pod("batch").claims("old").on("n1"))
  *     .arrives(pod("urgent").priority(10).claims("new"))

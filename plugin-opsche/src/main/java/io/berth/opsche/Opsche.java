@@ -79,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  * can take {@code large}:
  *
  * <pre>{@code
- * Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict()
+ * Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"))
  *     .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
  *     .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
  *     .arrives(pod("large").cpu("4"))

@@ -59,7 +59,7 @@ final class FakeChecks {
   final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
   final BorrowedObjects borrowed = new BorrowedObjects();
 
-  boolean strict;
+  boolean allowsExceptions;
 
   FakeChecks() {
     thread.claim();
@@ -147,14 +147,14 @@ final class FakeChecks {
     return informer;
   }
 
-  /** Prints an exception that a scheduler would only log, and makes it a failure if the handle is strict. */
+  /** Prints an exception that a scheduler would only log, and makes it a failure unless the test allows it. */
   void pluginThrew(Throwable exception) {
     String description = PluginExceptions.describe("", exception);
     if (printed.add(description)) {
-      System.err.println("FakeHandle: " + description + (strict ? "" : ". Call strict() on the handle to fail for this."));
+      System.err.println("FakeHandle: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
       System.err.print(PluginExceptions.trace(exception));
     }
-    if (strict) {
+    if (!allowsExceptions) {
       failures.add(description);
     }
   }

@@ -127,9 +127,15 @@ public final class FakeHandle implements Handle {
     checks.verify();
   }
 
-  /** Makes an exception in a task of {@link #every} fail {@link #verify}. Otherwise it is only printed. */
+  /** Makes an exception in a task of {@link #every} fail the step of {@link #time()} and {@link #verify}, which is the default. */
   public FakeHandle strict() {
-    checks.strict = true;
+    checks.allowsExceptions = false;
+    return this;
+  }
+
+  /** Lets the test go on after an exception in a task of {@link #every}, as a scheduler does. The exception is still printed. */
+  public FakeHandle allowPluginExceptions() {
+    checks.allowsExceptions = true;
     return this;
   }
 

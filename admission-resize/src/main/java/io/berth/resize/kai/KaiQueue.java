@@ -127,7 +127,10 @@ public final class KaiQueue implements HasMetadata {
   /** Creates an empty object, for decoders. */
   public KaiQueue() {}
 
-  /** Returns a queue whose quotas and limits are all unlimited. An empty parent makes it a root. */
+  /**
+   * Returns a queue whose quotas and limits are all set to {@link #UNLIMITED}. An empty parent makes it a root. A manifest must spell
+   * those values out, because a bound that it omits is 0.
+   */
   public static KaiQueue of(String name, String parent) {
     var open = new Share(UNLIMITED, UNLIMITED, 1.0);
     var queue = new KaiQueue();

@@ -83,6 +83,7 @@ final class HistoryRun {
     World world = new World(settings(history, themes).withProfile(build(profiles.apply(PodSpec.OURS), themes)));
     themes.stream().flatMap(theme -> theme.moreProfiles(profiles).stream()).forEach(more -> world.addProfile(build(more, themes)));
     self.set(world);
+    WorldAccess.get().leavePluginFaultsToObservers(world);
     WorldAccess.get().observe(world, ScriptedFailure.NO_OTHER);
     WorldAccess.get().observe(world, new StateKeeper());
     WorldAccess.get().observe(world, new BusyLoops(new BusyLoopCheck(world.time(), world.cluster())));

@@ -54,8 +54,8 @@ final class ModuleBoundariesTest {
           "scheduler", "simulator", "whatif")),
       entry("io.berth.objects.internal", Set.of(
           "admission-webhook", "app", "cluster-fabric8", "config", "conformance", "fit-check", "manifests", "plugin-defaultpreemption",
-          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "scheduler",
-          "scheduler-services", "simulator", "testkit-server", "whatif")),
+          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "scenario-runner",
+          "scheduler", "scheduler-services", "simulator", "testkit-server", "whatif")),
       entry("io.berth.objects.internal.defaults", Set.of("fit-check", "plugin-opsche", "simulator", "whatif")),
       entry("io.berth.objects.internal.devices", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "whatif")),

@@ -95,7 +95,7 @@ final class ModulesAloneTest {
 
   @Test
   void theSolverMovesAPodToMakeRoomForALargeOne() {
-    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict()
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"))
         .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").zeroTerminationGracePeriod().on("n1"))
         .using(Opsche.NAME, OneMove.plugin())
         .arrives(pod("large").cpu("4"))

@@ -27,7 +27,7 @@ final class ApprovalTest {
   }
 
   private Scenario scenario() {
-    return Scenario.withNodes(node("n1").cpu("4")).strict().using("Approval", this::plugin).inThisOrderOnly();
+    return Scenario.withNodes(node("n1").cpu("4")).using("Approval", this::plugin).inThisOrderOnly();
   }
 
   @Test
@@ -66,11 +66,6 @@ final class ApprovalTest {
 
   @Nested
   class Waits extends PermitContract<Approval> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected Approval create(Handle handle) {
       service.approved.add("trusted/p");

@@ -92,7 +92,7 @@ final class ExtenderFilterTest {
   }
 
   private Scenario twoNodes(PluginFactory plugin) {
-    return Scenario.withNodes(gpuNode("n1"), gpuNode("n2")).strict().inThisOrderOnly().using(ExtenderFilter.NAME, plugin);
+    return Scenario.withNodes(gpuNode("n1"), gpuNode("n2")).inThisOrderOnly().using(ExtenderFilter.NAME, plugin);
   }
 
   private Scenario twoNodes() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class GpuReserveScenarioTest {
   @Test
   void aPodWithoutGpusWaitsUntilTheNodeLeavesThePool() {
-    Scenario.withNodes(node("n1").cpu("4").label("pool", "gpu")).strict()
+    Scenario.withNodes(node("n1").cpu("4").label("pool", "gpu"))
         .using("GpuReserve", handle -> new GpuReserve())
         .arrives(pod("web").cpu("1"))
         .then(stage -> assertThat(stage.pod("web")).isPendingBecause("reserved for GPU pods"))

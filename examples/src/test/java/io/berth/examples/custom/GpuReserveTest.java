@@ -19,7 +19,7 @@ final class GpuReserveTest {
 
   @Test
   void aGpuPodGoesToTheFullerNode() {
-    var outcome = Scenario.withNodes(node("empty").cpu("64").resource(GPU, "4"), node("used").cpu("64").resource(GPU, "4")).strict()
+    var outcome = Scenario.withNodes(node("empty").cpu("64").resource(GPU, "4"), node("used").cpu("64").resource(GPU, "4"))
         .running(pod("first").cpu("4").request(GPU, "2").on("used"))
         .using(new GpuReserve())
         .schedule(pod("second").cpu("1").request(GPU, "1"));
@@ -29,11 +29,6 @@ final class GpuReserveTest {
 
   @Nested
   class Events extends EnqueueContract<GpuReserve> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected GpuReserve create(Handle handle) {
       return new GpuReserve();
@@ -52,11 +47,6 @@ final class GpuReserveTest {
 
   @Nested
   class Scores extends ScoreContract<GpuReserve> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected GpuReserve create(Handle handle) {
       return new GpuReserve();

@@ -42,7 +42,7 @@ final class HotNodesTest {
 
   @Test
   void aPodIsRetriedAfterThePollThatFindsItsNodeCool() {
-    Scenario.withNodes(node("n1")).strict().inThisOrderOnly()
+    Scenario.withNodes(node("n1")).inThisOrderOnly()
         .using("HotNodes", handle -> new HotNodes(handle, url("/hot"), Duration.ofSeconds(30)))
         .arrives(pod("p"))
         .then(stage -> assertThat(stage.pod("p")).isPendingBecause("too hot"))

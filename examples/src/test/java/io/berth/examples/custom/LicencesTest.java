@@ -32,7 +32,7 @@ final class LicencesTest {
   private static final Duration A_WHILE = Duration.ofMinutes(1);
 
   private static Scenario cluster(NodeFixture... nodes) {
-    return Scenario.withNodes(nodes).strict().withConfiguration(configuration());
+    return Scenario.withNodes(nodes).withConfiguration(configuration());
   }
 
   private static SchedulerConfiguration configuration() {
@@ -89,11 +89,6 @@ final class LicencesTest {
 
   @Nested
   class DryRuns extends PreFilterContract<Licences> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected Licences create(Handle handle) {
       return new Licences(handle, new Licences.Args(Optional.of(3)));

@@ -75,7 +75,7 @@ final class OneRegistryTest {
       assertThat(scheduler.watches()).anyMatch(scope -> scope.kind().kind().equals("ConfigMap"));
     }
     assertThat(command.execute(new PrintWriter(printed), new PrintWriter(printed), "run", "--check", "--config", file.toString())).isZero();
-    assertThat(scenario.strict().schedule(pod("web").schedulerName("my-scheduler").cpu("1"))).isOn("n1");
+    assertThat(scenario.schedule(pod("web").schedulerName("my-scheduler").cpu("1"))).isOn("n1");
   }
 
   @Test
@@ -86,7 +86,7 @@ final class OneRegistryTest {
     try (FitCheck check = configuration.fitCheckBuilder().follow(cluster)) {
       assertThat(check.ask(FitQuestion.ofPods(List.of(pod("web").cpu("1").obj()))).reason().orElseThrow()).contains("closed for the night");
     }
-    assertThat(Scenario.withNodes(node).strict().withConfiguration(configuration).schedule(pod("web")).first().message())
+    assertThat(Scenario.withNodes(node).withConfiguration(configuration).schedule(pod("web")).first().message())
         .contains("closed for the night");
   }
 

@@ -34,7 +34,7 @@ final class TeamQuotaTest {
   }
 
   private static Scenario withQuota(String cpu) {
-    return Scenario.withNodes(node("n1").cpu("8")).strict().with(quota(cpu)).using("TeamQuota", TeamQuota::new);
+    return Scenario.withNodes(node("n1").cpu("8")).with(quota(cpu)).using("TeamQuota", TeamQuota::new);
   }
 
   @Test
@@ -76,7 +76,7 @@ final class TeamQuotaTest {
 
   @Test
   void aPodThatWasQueuedBeforeItsQuotaArrivedIsHeld() {
-    Scenario.withNodes(node("n1").cpu("8")).strict()
+    Scenario.withNodes(node("n1").cpu("8"))
         .using("TeamQuota", TeamQuota::new)
         .options(options -> options.manualCycles(true))
         .arrives(web("a"))
@@ -99,11 +99,6 @@ final class TeamQuotaTest {
 
   @Nested
   class Blocks extends PreEnqueueContract<TeamQuota> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected TeamQuota create(Handle handle) {
       return new TeamQuota(handle);

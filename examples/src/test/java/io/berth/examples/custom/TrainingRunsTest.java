@@ -46,7 +46,7 @@ class TrainingRunsTest {
   @Test
   void aRunWaitsUntilItFitsWholeAndTakesTheFewestNodes() {
     Scenario.withNodes(node("a1").label("switch", "a").cpu("2"), node("a2").label("switch", "a").cpu("2"),
-        node("b1").label("switch", "b").cpu("5")).strict()
+        node("b1").label("switch", "b").cpu("5"))
         .with(run("bert", 3))
         .using("TrainingRuns", TrainingRuns::new)
         .arrives(worker("w1"), worker("w2"), worker("w3"))
@@ -60,11 +60,6 @@ class TrainingRunsTest {
 
   @Nested
   class Source extends PodGroupSourceContract<TrainingRuns> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected TrainingRuns create(Handle handle) {
       return new TrainingRuns(handle);
@@ -83,11 +78,6 @@ class TrainingRunsTest {
 
   @Nested
   class Placements extends PlacementContract<TrainingRuns> {
-    @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
     @Override
     protected TrainingRuns create(Handle handle) {
       return new TrainingRuns(handle);

@@ -36,7 +36,7 @@ final class TwoProfilesTest {
     ReplicaSet owner = new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName("train").withUid("train")
         .addToLabels("example.com/queue", "lab").endMetadata().build();
     return Scenario.withNodes(node("n1").cpu("8").label("pool", "gpu").label("switch", "a"), node("n2").cpu("8").label("switch", "b"))
-        .strict().with(owner, KaiQueue.of("lab", ""))
+        .with(owner, KaiQueue.of("lab", ""))
         .withConfiguration(SchedulerConfiguration.load(FILE, PluginRegistry.builtIn().plugin(plugin, factory)));
   }
 

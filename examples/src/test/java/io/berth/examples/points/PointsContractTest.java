@@ -182,11 +182,6 @@ final class PointsContractTest {
     }
 
     @Override
-    protected boolean usesStrictChecks() {
-      return true;
-    }
-
-    @Override
     protected void allocate(FakeHandle handle, PodInfo pod) {
       handle.objects(ResourceKind.of(ConfigMap.class)).add(diskOf(pod));
     }

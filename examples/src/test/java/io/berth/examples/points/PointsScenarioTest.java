@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Each sample of an extension point's Javadoc does what its text says. */
 final class PointsScenarioTest {
   private static Scenario cluster(NodeFixture... nodes) {
-    return Scenario.withNodes(nodes).strict();
+    return Scenario.withNodes(nodes);
   }
 
   private static NodeFixture inRack(String rack, String name, int cpus) {

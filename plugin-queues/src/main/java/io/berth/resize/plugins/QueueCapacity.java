@@ -91,7 +91,7 @@ import org.jspecify.annotations.Nullable;
  * thousandths:
  *
  * <pre>{@code
- * Scenario.withNodes(node("n1").cpu("8")).strict()
+ * Scenario.withNodes(node("n1").cpu("8"))
  *     .using(QueueCapacity.NAME, QueueCapacity.factory())
  *     .with(KaiQueue.of("team", "").withLimit("cpu", 4000))
  *     .arrives(pod("large").label("kai.scheduler/queue", "team").cpu("5"))

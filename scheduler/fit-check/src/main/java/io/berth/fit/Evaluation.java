@@ -11,6 +11,7 @@ import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.KindConversion;
 import io.berth.objects.internal.ObjectBounds;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.PodAdmission;
@@ -196,7 +197,7 @@ final class Evaluation {
     FitQuotas.Accounts quotas = context.quotas.without(absent.values());
     Stream.concat(objects.owners.stream(), objects.others.stream().flatMap(object -> context.given.asWatched(object).stream()))
         .filter(GivenObjects::isMadeUp).toList().forEach(object -> quotas.admit(List.of(object))
-            .ifPresent(refusal -> gaps.doubt("whether " + GivenObjects.describe(object) + " can be created: " + refusal)));
+            .ifPresent(refusal -> gaps.doubt("whether " + KindConversion.describe(object) + " can be created: " + refusal)));
   }
 
   /** Volume claims come last, because their admission reads the StorageClasses. */
@@ -204,7 +205,7 @@ final class Evaluation {
     objects.owners.forEach(owner -> context.given.ownerAsWatched(owner, dryRun.lateScopes()).forEach(hypothesis::put));
     for (HasMetadata object : objects.others.stream().sorted(Comparator.comparing(VolumeKinds.CLAIMS::describes)).toList()) {
       if (add(object) == 0) {
-        throw new IllegalArgumentException("with: no plugin of the profiles reads " + GivenObjects.describe(object) + " ("
+        throw new IllegalArgumentException("with: no plugin of the profiles reads " + KindConversion.describe(object) + " ("
             + object.getApiVersion() + "), and it owns no pod of the question; name it in the pods' ownerReferences, or enable the "
             + "plugin or the feature gate for its kind");
       }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.KindConversion;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -87,7 +88,7 @@ public final class FitQuestion {
    */
   public static FitQuestion ofWorkload(HasMetadata object) {
     Workload workload = Workload.of(object).filter(found -> object.getMetadata() != null)
-        .orElseThrow(() -> new IllegalArgumentException(GivenObjects.describe(object) + " is not a Job, Deployment, ReplicaSet or "
+        .orElseThrow(() -> new IllegalArgumentException(KindConversion.describe(object) + " is not a Job, Deployment, ReplicaSet or "
             + "StatefulSet with a template; ask about pods that name it in their ownerReferences, and give it to with()"));
     checkCount(workload.size());
     Pod model = model(workload.namespace(), workload.template());

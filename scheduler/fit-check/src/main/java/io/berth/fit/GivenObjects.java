@@ -9,7 +9,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.Beans;
-import io.berth.objects.internal.ModelJson;
+import io.berth.objects.internal.KindConversion;
 import io.berth.objects.internal.ObjectBounds;
 import io.berth.objects.internal.defaults.DeviceDefaults;
 import io.berth.objects.internal.defaults.NodeDefaults;
@@ -17,7 +17,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -25,8 +24,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
 
 /** Turns the objects of a program into those that a watch would deliver: of the plugins' classes, with an identity and with defaults. */
 final class GivenObjects {
@@ -41,17 +38,13 @@ final class GivenObjects {
     kinds = watches.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
   }
 
-  static String describe(HasMetadata object) {
-    return object.getKind() + " " + (object.getMetadata() == null ? "without metadata" : object.getMetadata().getName());
-  }
-
   /** Returns the object once for each class in which its kind is watched; none if it is not watched. A pod is not admitted here. */
   List<HasMetadata> asWatched(HasMetadata object) {
     List<ResourceKind<?>> related = kinds.stream().filter(kind -> kind.kind().equals(object.getKind())
         && kind.group().equals(groupOf(object))).toList();
     if (!related.isEmpty() && related.stream().noneMatch(kind -> kind.describes(object))) {
       throw new IllegalArgumentException(
-          describe(object) + " has the apiVersion " + object.getApiVersion() + "; give it as " + related.get(0).apiVersion());
+          KindConversion.describe(object) + " has the apiVersion " + object.getApiVersion() + "; give it as " + related.get(0).apiVersion());
     }
     return related.stream().filter(kind -> kind.describes(object)).<HasMetadata>map(kind -> stored(kind, object)).toList();
   }
@@ -79,7 +72,7 @@ final class GivenObjects {
   /** Returns an owner once for each class in which its kind is watched, from the start or by these later watches. */
   List<HasMetadata> ownerAsWatched(HasMetadata owner, List<WatchScope<?>> late) {
     return Stream.concat(kinds.stream(), late.stream().<ResourceKind<?>>map(WatchScope::kind)).distinct()
-        .filter(kind -> kind.describes(owner)).<HasMetadata>map(kind -> converted(kind, owner)).toList();
+        .filter(kind -> kind.describes(owner)).<HasMetadata>map(kind -> KindConversion.convert(kind, owner)).toList();
   }
 
   /** Returns whether the object has its UID from the check, and not from an API server. */
@@ -97,7 +90,7 @@ final class GivenObjects {
     if (given.getMetadata() == null || Beans.isEmpty(given.getMetadata().getName())) {
       throw new IllegalArgumentException("a " + given.getKind() + " has no name; set metadata.name");
     }
-    T object = Beans.shallow(converted(kind, given));
+    T object = Beans.shallow(KindConversion.convert(kind, given));
     ObjectMeta meta = Beans.shallow(object.getMetadata());
     object.setMetadata(meta);
     if (kind.namespaced() && Beans.isEmpty(meta.getNamespace())) {
@@ -123,7 +116,7 @@ final class GivenObjects {
         PodInfo.of(ObjectBounds.apply(pod), EffectiveRequests.upstream());
       }
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(describe(object) + " cannot be read: " + e.getMessage(), e);
+      throw new IllegalArgumentException(KindConversion.describe(object) + " cannot be read: " + e.getMessage(), e);
     }
   }
 
@@ -133,26 +126,6 @@ final class GivenObjects {
     meta.setResourceVersion("1");
     if (Beans.isEmpty(meta.getCreationTimestamp())) {
       meta.setCreationTimestamp(time.now().truncatedTo(ChronoUnit.SECONDS).toString());
-    }
-  }
-
-  /** fabric8 parses an object of an unregistered kind, such as a queue, as a {@code GenericKubernetesResource}. */
-  static <T extends HasMetadata> T converted(ResourceKind<T> kind, HasMetadata object) {
-    if (kind.type().isInstance(object)) {
-      return kind.type().cast(object);
-    }
-    if (kind.isMetadataOnly()) {
-      var partial = new PartialObjectMetadata();
-      partial.setApiVersion(object.getApiVersion());
-      partial.setKind(object.getKind());
-      partial.setMetadata(object.getMetadata());
-      return kind.type().cast(partial);
-    }
-    try {
-      return ModelJson.shared().readerFor(kind.type()).without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .readValue(ModelJson.shared().writeValueAsBytes(object));
-    } catch (JacksonException e) {
-      throw new IllegalArgumentException(describe(object) + " cannot be read as " + kind.type().getName() + ": " + e.getMessage(), e);
     }
   }
 }

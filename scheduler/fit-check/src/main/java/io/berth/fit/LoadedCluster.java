@@ -6,6 +6,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.KindConversion;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.AdmissionLookups;
 import io.berth.objects.internal.defaults.ClaimTemplates;
@@ -74,7 +75,7 @@ final class LoadedCluster implements ClusterEvents {
     try {
       return PodAdmission.admit(pod, lookups);
     } catch (RejectedException e) {
-      throw new IllegalArgumentException("an API server would refuse " + GivenObjects.describe(pod) + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException("an API server would refuse " + KindConversion.describe(pod) + ": " + e.getMessage(), e);
     }
   }
 
@@ -83,7 +84,7 @@ final class LoadedCluster implements ClusterEvents {
     ObjectMeta meta = object.getMetadata();
     List<String> key = List.of(object.getKind(), requireNonNullElse(meta.getNamespace(), ""), meta.getName());
     if (watched.computeIfAbsent(object.getClass(), type -> new LinkedHashMap<>()).put(key, object) != null) {
-      throw new IllegalArgumentException(GivenObjects.describe(object) + " is given twice; keep one");
+      throw new IllegalArgumentException(KindConversion.describe(object) + " is given twice; keep one");
     }
   }
 
@@ -101,7 +102,7 @@ final class LoadedCluster implements ClusterEvents {
       all(kind.type()).stream().filter(kind::describes).forEach(sink::added);
     } else { // plugins open further watches later, such as for the owners of pods
       given.stream().filter(object -> kind.describes(object) && (kind.isMetadataOnly() || !isNew(object)))
-          .forEach(object -> sink.added(GivenObjects.converted(kind, object)));
+          .forEach(object -> sink.added(KindConversion.convert(kind, object)));
     }
     sink.synced();
     return () -> sink.stopped(null);

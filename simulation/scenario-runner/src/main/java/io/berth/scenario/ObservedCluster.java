@@ -35,6 +35,7 @@ final class ObservedCluster extends ForwardingCluster {
 
   @Override
   public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+    world.genericObjects().beforeWatch(kind);
     world.faultLog().watchOpens(Component.SCHEDULER);
     Watch watch = cluster.watch(kind, process.known.before(kind, sink, process::beside));
     process.opened(watch);

@@ -9,17 +9,13 @@ import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The exceptions of plugins in all runs of one scenario. Each is printed once, and in a strict scenario it ends the run. */
+/** The exceptions of plugins in all runs of one scenario. Each is printed once, and ends the run unless the test allows it. */
 final class PluginFaults {
   private final Set<String> printed = new HashSet<>();
-  private boolean strict;
+  private boolean allowsExceptions;
 
-  void beStrict() {
-    strict = true;
-  }
-
-  boolean isStrict() {
-    return strict;
+  void allowExceptions(boolean allowed) {
+    allowsExceptions = allowed;
   }
 
   void warnOnce(String message) {
@@ -30,9 +26,7 @@ final class PluginFaults {
 
   void schedulerBuilt(World world, Scheduler scheduler) {
     LikelyMistakes.of(world.handle()).reportTo(this::warnOnce);
-    if (strict) {
-      SignatureCheck.enable(scheduler.room(), message -> world.violated("victim signature", message));
-    }
+    SignatureCheck.enable(scheduler.room(), message -> world.violated("victim signature", message));
   }
 
   /** The cluster drops the namespace of such an object, so a plugin that looks for it there finds nothing. */
@@ -49,21 +43,12 @@ final class PluginFaults {
     String description = PluginExceptions.describe(plugin, exception);
     world.story().tell(description);
     if (printed.add(description)) {
-      System.err.println("Scenario: " + description + (strict ? "" : ". Call strict() on the scenario to fail for this."));
+      System.err.println("Scenario: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
       System.err.print(PluginExceptions.trace(exception));
     }
-    if (strict) {
+    if (!allowsExceptions) {
       world.violated("plugin exception", description);
     }
-  }
-
-  /** Reports a scenario that a test has built but not run. */
-  void neverRan() {
-    String message = "a scenario was not run, so it has checked nothing; end it with run() or schedule(pod)";
-    if (strict) {
-      throw new AssertionError(message);
-    }
-    warn(message);
   }
 
   /** Prints a warning, since tests often have no logger. */

@@ -39,8 +39,7 @@ record RunningClaims(InMemoryCluster cluster, WorldSettings settings, PluginFaul
   /** Changes the cluster's claims, and returns the pods to create, whose status names the claims that were generated for them. */
   List<Pod> allocate(List<Pod> running) {
     List<Pod> lacking = running.stream().filter(this::lacksDevices).toList();
-    if (lacking.isEmpty() || !faults.isStrict()) {
-      lacking.forEach(pod -> warn(pod, "call strict() to have them allocated"));
+    if (lacking.isEmpty()) {
       return running;
     }
     try (World scratch = World.withoutKubelets(WorldSettings.defaults().withGates(settings.gates()).withProfile(profile()), Random::new)) {
@@ -57,9 +56,8 @@ record RunningClaims(InMemoryCluster cluster, WorldSettings settings, PluginFaul
   }
 
   private static Profile profile() {
-    Profile all = WorldSettings.defaults().profile();
-    Profile.Builder profile = all.toBuilder();
-    all.plugins().stream().map(Profile.EnabledPlugin::name).filter(name -> !PLUGINS.contains(name)).forEach(profile::disable);
+    Profile.Builder profile = Profile.builder(Profile.DEFAULT_SCHEDULER_NAME);
+    WorldSettings.defaults().profile().plugins().stream().filter(plugin -> PLUGINS.contains(plugin.name())).forEach(profile::enable);
     return profile.build();
   }
 

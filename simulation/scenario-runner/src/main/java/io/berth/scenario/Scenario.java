@@ -56,14 +56,15 @@ import java.util.stream.Stream;
  *
  * <p>The scheduler is complete and has the default profile's plugins, to which {@code using} adds. The cluster is in memory, with kubelets,
  * on a clock that only {@link #after} moves. The invariants of cache, queue, nominator, bindings and kubelets are looked at after each
- * event; a scenario that breaks one fails with an {@link InvariantViolation}.
+ * event; a scenario that breaks one fails with an {@link InvariantViolation}. So does a scenario in which a plugin throws, answers
+ * {@code null} or has a wrong signature; see {@link #allowPluginExceptions}. Each run closes its plugins when it ends.
  *
  * <p>A scenario is run several times, each time in a world of its own: with nodes and running pods in the given order, in the reverse
  * order, and shuffled, since their order must not matter; {@link #inThisOrderOnly} says that it does. Assertions are made on each run.
  *
  * <p>Mutable; each method returns the same object. Not thread-safe.
  *
- * <p>Call {@link #strict} in every new test. {@link Stage} has the actions of a step, and {@link OutcomeAssert} the assertions.
+ * <p>{@link Stage} has the actions of a step, and {@link OutcomeAssert} the assertions.
  * {@link #withConfiguration} runs the file that you deploy.
  */
 public final class Scenario {
@@ -112,7 +113,10 @@ public final class Scenario {
     return scenario;
   }
 
-  /** Other objects that are there from the start: namespaces, services. Workloads get pods only in a scenario {@link #fromManifests}. */
+  /**
+   * Adds other objects that are there from the start, such as namespaces. Workloads get pods only in a scenario {@link #fromManifests}. A
+   * {@code GenericKubernetesResource} is converted to the class that a plugin reads its kind as.
+   */
   public Scenario with(HasMetadata... more) {
     objects.addAll(List.of(more));
     return this;
@@ -130,8 +134,8 @@ public final class Scenario {
   }
 
   /**
-   * Adds pods that run already; each must name its node. In a {@link #strict} scenario, their claims are allocated on that node. A claim that
-   * stays without devices gets a warning.
+   * Adds pods that run already; each must name its node. Their claims are allocated on that node. A claim that stays
+   * without devices gets a warning.
    */
   public Scenario running(PodFixture... pods) {
     for (PodFixture fixture : pods) {
@@ -271,13 +275,18 @@ public final class Scenario {
     return this;
   }
 
-  /**
-   * Makes the scenario fail if a plugin throws an exception, answers {@code null}, or has a wrong {@code victimSignature}. Without this
-   * call an exception is only printed, and a Filter that throws leaves its pod pending, as a rejection does. With the
-   * {@link ScenarioExtension}, a strict scenario also fails if it has steps and is never run.
-   */
+  /** Makes the scenario fail if a plugin throws an exception or answers {@code null}, which is the default. */
   public Scenario strict() {
-    faults.beStrict();
+    faults.allowExceptions(false);
+    return this;
+  }
+
+  /**
+   * Lets the scenario go on after a plugin has thrown an exception or answered {@code null}, as a scheduler does. Call it in a test of what
+   * such an exception leads to. The exception is still printed, and all other checks stay on.
+   */
+  public Scenario allowPluginExceptions() {
+    faults.allowExceptions(true);
     return this;
   }
 
@@ -365,7 +374,7 @@ public final class Scenario {
 
   void checkThatItRan() {
     if (!played && !steps.isEmpty()) {
-      faults.neverRan();
+      throw new AssertionError("a scenario was not run, so it has checked nothing; end it with run() or schedule(pod)");
     }
   }
 
@@ -379,7 +388,7 @@ public final class Scenario {
         String note = "This is run " + (i + 1) + " of " + orders.size() + ", with nodes and running pods in " + orders.get(i)
             + "; the first run has passed. If a plugin or a fake keeps state from run to run, create it in a factory or reset it in the "
             + "first step. If the order may matter, call inThisOrderOnly().";
-        if (faults.isStrict() && failure instanceof AssertionError && !(failure instanceof InvariantViolation)) {
+        if (failure instanceof AssertionError && !(failure instanceof InvariantViolation)) {
           throw new AssertionError(failure.getMessage() + "\n" + note, failure);
         }
         failure.addSuppressed(new AssertionError(note)); // callers may depend on the type and the message

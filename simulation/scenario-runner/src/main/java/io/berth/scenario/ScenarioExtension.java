@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells with a failing test the seed and what happened in the world that was looked at last, whatever made the test fail; as a suppressed
- * exception, so that it stands in every report. {@code -Dberth.seed=N} runs scenarios with that seed. It also reports a scenario that a test
- * builds and never runs.
+ * exception, so that it stands in every report. {@code -Dberth.seed=N} runs scenarios with that seed. It also fails a test that builds a
+ * scenario and never runs it.
  *
  * <pre>{@code
  * @ExtendWith(ScenarioExtension.class)

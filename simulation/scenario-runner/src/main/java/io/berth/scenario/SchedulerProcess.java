@@ -28,6 +28,7 @@ final class SchedulerProcess implements Executor, Timers {
   private final Executor executor;
   private final List<Watch> watches = new ArrayList<>();
   private @Nullable Handle handle;
+  private @Nullable List<Runnable> closingTasks;
   private boolean alive = true;
 
   SchedulerProcess(World world, WorldSettings settings, RandomGenerator chance) {
@@ -69,6 +70,15 @@ final class SchedulerProcess implements Executor, Timers {
     watches.forEach(Watch::close);
   }
 
+  /** Runs the one task that closes the scheduler and its plugins. Their writes and further tasks are dropped, as all are after a crash. */
+  void closeAfterCrash() {
+    List<Runnable> tasks = new ArrayList<>();
+    closingTasks = tasks;
+    scheduler.close();
+    closingTasks = null;
+    tasks.forEach(Runnable::run);
+  }
+
   /** Runs a task of ours, not the scheduler's. */
   void beside(Runnable task) {
     executor.execute(() -> ifAlive(task));
@@ -76,6 +86,10 @@ final class SchedulerProcess implements Executor, Timers {
 
   @Override
   public void execute(Runnable task) {
+    if (closingTasks != null) {
+      closingTasks.add(task);
+      return;
+    }
     executor.execute(
         () ->
             ifAlive(

@@ -8,6 +8,7 @@ import io.berth.scenario.internal.ManifestSupport;
 import io.berth.scenario.internal.PluginSupport;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.controllers.PodGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.faults.Faults;
 import io.berth.testkit.NodeFixture;
@@ -32,11 +33,13 @@ public final class Stage {
 
   private final World world;
   private final Order order;
+  private final PodGarbageCollector podCollector;
   private @Nullable ResourceClaimController claimController;
 
   Stage(World world, Order order) {
     this.world = world;
     this.order = order;
+    this.podCollector = PodGarbageCollector.on(world.time(), world.cluster());
   }
 
   /** Everything else. */
@@ -90,7 +93,7 @@ public final class Stage {
 
   /** The object is as given from now on. */
   public Stage update(HasMetadata object) {
-    cluster().update(object);
+    cluster().update(world.genericObjects().typed(object).orElse(object));
     return this;
   }
 
@@ -115,10 +118,14 @@ public final class Stage {
     return this;
   }
 
-  /** The node vanishes; its pods stay. */
+  /**
+   * Deletes the node. As on a cluster, the pod garbage collector fails and deletes its pods 40 seconds later, unless a node of that name
+   * exists again by then.
+   */
   public Stage removeNode(String name) {
     Node node = find(name, ResourceKind.NODES, "");
     cluster().remove(node);
+    podCollector.start();
     return this;
   }
 

@@ -81,6 +81,8 @@ public final class World implements AutoCloseable {
   private final List<String> removed = new ArrayList<>();
   private final Set<String> unwritten = new HashSet<>();
   private final BorrowedObjects borrowed = new BorrowedObjects();
+  private final GenericObjects genericObjects;
+  private final List<SchedulerProcess> crashed = new ArrayList<>();
   private @Nullable PluginFaults pluginFaults;
   private @Nullable String brokenRule;
   private @Nullable SchedulerProcess process;
@@ -88,9 +90,10 @@ public final class World implements AutoCloseable {
   private boolean replacing;
   private boolean storesState;
 
-  /** A world without a scheduler yet; the kubelets work. */
+  /** A world without a scheduler yet; the kubelets work. It fails for a plugin's exception or wrong signature, as a scenario does. */
   public World(WorldSettings settings) {
     this(settings, SplittableRandom::new, null);
+    pluginFaults = new PluginFaults();
     observers.add(new KubeletInvariants());
     kubelets.start();
   }
@@ -117,6 +120,7 @@ public final class World implements AutoCloseable {
     this.chance = chance;
     profiles.add(settings.profile());
     this.cluster = createCluster();
+    this.genericObjects = new GenericObjects(cluster);
     this.kubelets =
         new SimulatedKubelet(portsFor(Component.KUBELETS), time, time.executor(), settings.kubelets());
     observers.add(new PodEnds());
@@ -135,18 +139,15 @@ public final class World implements AutoCloseable {
         : manifests.createCluster(time, builder -> builder.admission(true).writeInterceptor(faults).watchInterceptor(faults), new Attempts());
   }
 
-  /**
-   * Makes the run fail if a plugin throws an exception or has a wrong {@code victimSignature}, as {@link Scenario#strict} does.
-   *
-   * @return this world
-   * @throws IllegalStateException if a scheduler has been started
-   */
+  /** Makes the run fail if a plugin throws an exception, which is the default. Returns this world. */
   public World strict() {
-    if (starts > 0) {
-      throw new IllegalStateException("call strict() before the scheduler starts");
-    }
-    pluginFaults = new PluginFaults();
-    pluginFaults.beStrict();
+    Objects.requireNonNull(pluginFaults).allowExceptions(false);
+    return this;
+  }
+
+  /** Lets the run go on after a plugin's exception, as {@link Scenario#allowPluginExceptions} does. Returns this world. */
+  public World allowPluginExceptions() {
+    Objects.requireNonNull(pluginFaults).allowExceptions(true);
     return this;
   }
 
@@ -184,7 +185,7 @@ public final class World implements AutoCloseable {
     return faultLog.writes();
   }
 
-  void reportTo(PluginFaults reported) {
+  void reportTo(@Nullable PluginFaults reported) {
     pluginFaults = reported;
   }
 
@@ -192,7 +193,11 @@ public final class World implements AutoCloseable {
     if (pluginFaults != null) {
       pluginFaults.checkNamespace(object);
     }
-    cluster.create(object);
+    genericObjects.create(object);
+  }
+
+  GenericObjects genericObjects() {
+    return genericObjects;
   }
 
   void storeState() {
@@ -283,6 +288,7 @@ public final class World implements AutoCloseable {
     if (process != null) {
       story.tell("scheduler crashes");
       process.crash();
+      crashed.add(process);
       process = null;
     }
   }
@@ -506,13 +512,22 @@ public final class World implements AutoCloseable {
     }
   }
 
+  /** Ends the world. The cluster stays as it is, and the plugins of all schedulers are closed, also of those that have crashed. */
   @Override
   public void close() {
+    boolean hadFailed = brokenRule != null;
     if (process != null) {
       process.crash();
+      crashed.add(process);
       process = null;
     }
     kubelets.stop();
+    crashed.forEach(SchedulerProcess::closeAfterCrash);
+    crashed.clear();
+    if (pluginFaults != null && !hadFailed) {
+      genericObjects.warnings().forEach(pluginFaults::warnOnce);
+      raise();
+    }
   }
 
   /** Notifies the observers if no node fits a single pod. Upstream's text for that may follow the sentence of a deciding cause. */

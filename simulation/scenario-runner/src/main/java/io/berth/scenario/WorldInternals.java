@@ -33,6 +33,11 @@ final class WorldInternals implements WorldAccess {
   }
 
   @Override
+  public void leavePluginFaultsToObservers(World world) {
+    world.reportTo(null);
+  }
+
+  @Override
   public @Nullable KnownCluster known(World world) {
     return world.known();
   }

@@ -47,7 +47,8 @@ class PluginMistakesScenarioTest {
   }
 
   private static Outcome schedule(BiConsumer<Handle, PodInfo> mistake) {
-    return Scenario.withNodes(node("n1").cpu("1")).using("Careless", handle -> new Careless(handle, mistake)).schedule(pod("p"));
+    return Scenario.withNodes(node("n1").cpu("1")).allowPluginExceptions().using("Careless", handle -> new Careless(handle, mistake))
+        .schedule(pod("p"));
   }
 
   @Test

@@ -79,7 +79,7 @@ final class FoundMistakesScenarioTest {
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"PRE_ENQUEUE", "PRE_FILTER", "FILTER", "PRE_SCORE", "RESERVE", "PERMIT", "PRE_BIND", "BIND", "POST_FILTER"})
-  void onlyAStrictScenarioFailsForAnAnswerOfNull(ExtensionPoint point) {
+  void anAnswerOfNullCountsAsAnException(ExtensionPoint point) {
     Plugin plugin = (Plugin) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {point.type()},
         (self, method, args) -> switch (method.getName()) {
           case "name", "toString" -> "Nil";
@@ -91,7 +91,7 @@ final class FoundMistakesScenarioTest {
         .profile(profile -> point == ExtensionPoint.BIND ? profile.disable("DefaultBinder") : profile)
         .arrives(pod("p").cpu(point == ExtensionPoint.POST_FILTER ? "2" : "1"));
 
-    scenario.run();
+    scenario.allowPluginExceptions().run();
     assertThat(warnings()).contains("plugin Nil", "it returned null");
     assertThatThrownBy(scenario.strict()::run).hasMessageContainingAll("plugin Nil", "it returned null");
   }
@@ -119,8 +119,7 @@ final class FoundMistakesScenarioTest {
     var runs = new AtomicInteger();
     Scenario scenario = Scenario.withNodes(node("n1")).then(stage -> assertThat(runs.incrementAndGet()).as("runs").isOdd());
 
-    assertThatThrownBy(scenario::run).hasMessageNotContaining("run 2").hasStackTraceContaining("run 2 of 4");
-    assertThatThrownBy(scenario.strict()::run).hasMessageContainingAll("[runs]", "run 2 of 4", "reverse order", "inThisOrderOnly()");
+    assertThatThrownBy(scenario::run).hasMessageContainingAll("[runs]", "run 2 of 4", "reverse order", "inThisOrderOnly()");
     assertThatThrownBy(scenario.then(stage -> assertThat(runs).hasValue(0))::run).hasMessageNotContaining("This is run");
   }
 

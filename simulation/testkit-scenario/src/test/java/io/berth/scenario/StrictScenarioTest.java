@@ -1,5 +1,8 @@
 package io.berth.scenario;
 
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -25,19 +28,24 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +76,11 @@ class StrictScenarioTest {
     @Override
     public void postBind(CycleState state, PodInfo pod, String nodeName) {
       failIn("postBind");
+    }
+
+    @Override
+    public void close() {
+      failIn("close");
     }
 
     private void failIn(String here) {
@@ -117,21 +130,73 @@ class StrictScenarioTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"filter", "postBind", "task"})
-  void anExceptionIsPrintedOnceAndFailsOnlyAStrictScenario(String place) {
+  @ValueSource(strings = {"filter", "postBind", "task", "close"})
+  void anExceptionIsPrintedOnceAndFailsUnlessItIsAllowed(String place) {
     String description = "plugin Faulty threw java.lang.IllegalStateException: boom in " + place;
 
-    failingIn(place).run();
+    failingIn(place).allowPluginExceptions().run();
 
-    assertThat(printed.toString(UTF_8)).containsOnlyOnce(description).contains("Call strict()", "\tat ");
-    assertThatThrownBy(() -> failingIn(place).strict().run()).isInstanceOf(InvariantViolation.class).hasMessageContaining(description);
+    assertThat(printed.toString(UTF_8)).containsOnlyOnce(description).contains("\tat ");
+    assertThatThrownBy(failingIn(place)::run).isInstanceOf(InvariantViolation.class).hasMessageContaining(description);
+    assertThat(printed.toString(UTF_8)).contains("call allowPluginExceptions()");
+    assertThatThrownBy(failingIn(place).allowPluginExceptions().strict()::run).hasMessageContaining(description);
   }
 
   @Test
-  void aStrictScenarioWithoutExceptionsPassesInSilence() {
-    failingIn("nowhere").strict().arrives(pod("large").cpu("2")).run();
+  void aScenarioWithoutExceptionsPassesInSilence() {
+    failingIn("nowhere").arrives(pod("large").cpu("2")).run();
 
     assertThat(printed.toString(UTF_8)).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void theClaimOfARunningPodIsAllocatedInSilence() {
+    Scenario.withNodes(node("n1")).with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("c", "gpu", 1))
+        .running(pod("train").claims("c").on("n1")).then(stage -> assertThat(stage.devicesAllocatedTo("c")).hasSize(1)).run();
+
+    assertThat(printed.toString(UTF_8)).doesNotContain("WARN", "Scenario:");
+  }
+
+  @Test
+  void aGenericObjectThatNoPluginReadsIsWarnedOfOnce() {
+    Scenario.withNodes(node("n1")).with(new GenericKubernetesResourceBuilder().withApiVersion("example.com/v2").withKind("Gate")
+        .withNewMetadata().withName("main").endMetadata().build()).arrives(pod("p")).run();
+
+    assertThat(printed.toString(UTF_8)).containsOnlyOnce("Gate main was left out, because no plugin reads that kind of example.com/v2");
+  }
+
+  private record Connection(int number, Set<Integer> open) implements LifecycleExtensions {
+    @Override
+    public String name() {
+      return "Connection";
+    }
+
+    @Override
+    public void start() {
+      open.add(number);
+    }
+
+    @Override
+    public void close() {
+      assertThat(open.remove(number)).as("was open").isTrue();
+    }
+  }
+
+  @Test
+  void eachRunClosesItsPluginsAtItsEndAlsoAfterACrashOrAFailure() {
+    Set<Integer> open = new HashSet<>();
+    var created = new AtomicInteger();
+    Scenario scenario = Scenario.withNodes(node("n1")).withStoredState()
+        .using("Connection", handle -> new Connection(created.incrementAndGet(), open))
+        .when("the scheduler crashes", stage -> stage.crashScheduler().startScheduler())
+        .when("its successor is replaced", stage -> stage.world().replaceScheduler()).after(Duration.ofSeconds(1))
+        .then(stage -> assertThat(open).hasSize(2));
+
+    scenario.run();
+    assertThat(open).isEmpty();
+    assertThatThrownBy(scenario.then(stage -> assertThat(open).isEmpty())::run).isInstanceOf(AssertionError.class);
+    assertThat(open).isEmpty();
   }
 
   private static Scenario cachedBy(Function<PodInfo, Object> signature) {
@@ -142,11 +207,10 @@ class StrictScenarioTest {
   }
 
   @Test
-  void aWrongVictimSignatureFailsOnlyAStrictScenario() {
-    cachedBy(PodInfo::namespace).run();
-    cachedBy(PodInfo::name).strict().run();
+  void aWrongVictimSignatureFailsAScenario() {
+    cachedBy(PodInfo::name).run();
 
-    assertThatThrownBy(() -> cachedBy(PodInfo::namespace).strict().run()).isInstanceOf(InvariantViolation.class)
+    assertThatThrownBy(() -> cachedBy(PodInfo::namespace).run()).isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("plugin Protecting has a wrong victimSignature: for victim default/low on node n1");
   }
 
@@ -190,11 +254,7 @@ class StrictScenarioTest {
 
     extension.beforeEach(context);
     failingIn("nowhere");
-    extension.afterEach(context);
-    extension.beforeEach(context);
-    failingIn("nowhere").strict();
 
-    assertThat(printed.toString(UTF_8)).contains("a scenario was not run");
     assertThatThrownBy(() -> extension.afterEach(context)).hasMessageContaining("a scenario was not run");
   }
 
@@ -215,14 +275,19 @@ class StrictScenarioTest {
   }
 
   @Test
-  void aStrictWorldFailsWhenAPluginThrows() {
+  void aWorldFailsWhenAPluginThrowsUnlessThatIsAllowed() {
     WorldSettings settings = WorldSettings.defaults();
     var profile = settings.profile().toBuilder().enable("Faulty", handle -> new Faulty("task", handle)).build();
-    try (World world = new World(settings.withProfile(profile)).strict()) {
+    try (World world = new World(settings.withProfile(profile))) {
       world.startScheduler();
 
       assertThatThrownBy(() -> world.advance(Duration.ofSeconds(2))).hasMessageContaining("boom in task");
-      assertThatThrownBy(world::strict).hasMessage("call strict() before the scheduler starts");
+    }
+    try (World world = new World(settings.withProfile(profile)).allowPluginExceptions()) {
+      world.startScheduler();
+      world.advance(Duration.ofSeconds(2));
+
+      assertThat(Objects.requireNonNull(world.scheduler()).healthy()).isTrue();
     }
   }
 }

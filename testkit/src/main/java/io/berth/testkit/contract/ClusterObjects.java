@@ -42,10 +42,6 @@ final class ClusterObjects {
     report(change -> change.apply.run());
   }
 
-  boolean isEmpty() {
-    return reported.isEmpty();
-  }
-
   /** Brings the objects up to date with the cache, and lets the plugin react. */
   void report() {
     report(change -> {

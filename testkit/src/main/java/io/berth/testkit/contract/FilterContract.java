@@ -180,7 +180,7 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
   /** The records of a trial may show only later, when the pods that it has removed have really ended. */
   @Test
   void anEndedTrialChangesNoLaterAnswer() {
-    onEachCaseWithClusterObjects(bench -> {
+    onEachStrictCase(bench -> {
       long seed = bench.random().nextLong();
       assertThat(feasibleNodesWhilePodsEnd(seed, true))
           .as("the feasible nodes while pods end after a trial; discard all of its changes in trialEnded")
@@ -212,7 +212,7 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
 
   @Test
   void whatEndedPodsHaveYetToReleaseIsReportedAndCanBeFreedInASearch() {
-    onEachCaseWithClusterObjects(bench -> {
+    onEachStrictCase(bench -> {
       PodInfo pod = randomPod(bench);
       for (NodeInfo node : bench.cache().list()) {
         node.pods().forEach(placed -> Wakeups.deleteUnreported(bench, placed));
@@ -226,15 +226,6 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
           assertThat(fitsInTrial).as("a trial cannot free what an ended pod has left; free it in TrialExtensions.removedInTrial").isTrue();
           assertThat(fitsInDryRun).as("preemption cannot free what an ended pod has left; free it in removePod").isTrue();
         }
-      }
-    });
-  }
-
-  /** These checks are newer than the strict ones, so they run only for a test that also has {@link #objectsFor}. */
-  private void onEachCaseWithClusterObjects(Check<P> check) {
-    onEachStrictCase(bench -> {
-      if (!ClusterObjects.of(bench.handle()).isEmpty()) {
-        check.on(bench);
       }
     });
   }

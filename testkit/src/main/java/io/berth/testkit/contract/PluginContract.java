@@ -46,12 +46,11 @@ public abstract class PluginContract<P extends Plugin> {
   }
 
   /**
-   * Returns whether the strict checks run too. Override it to return true; the default is false so that existing tests keep passing.
-   * The informers then have the random nodes and pods in every check, and the kits for Filter, nominations and victims look for more
-   * mistakes.
+   * Returns whether the strict checks run too, which they do by default. The informers then have the random nodes and pods in every
+   * check, an exception in a periodic task fails the test, and the kits for Filter, nominations and victims look for more mistakes.
    */
   protected boolean usesStrictChecks() {
-    return false;
+    return true;
   }
 
   /** Prepares a handle before the plugin is made, such as objects of other kinds; does nothing unless it is overridden. */
@@ -165,6 +164,9 @@ public abstract class PluginContract<P extends Plugin> {
     RandomObjects objects = new RandomObjects(random, pod -> shapePod(pod, random), node -> shapeNode(node, random));
     FakeCache cache = objects.cache(random.nextInt(1, 8), random.nextInt(20));
     FakeHandle handle = new FakeHandle(cache);
+    if (!usesStrictChecks()) {
+      handle.allowPluginExceptions();
+    }
     prepare(handle, random);
     otherObjects(random).forEach(object -> handle.objects(Wakeups.kindOf(object)).add(object));
     ClusterObjects.of(handle).start(this::objectsFor);

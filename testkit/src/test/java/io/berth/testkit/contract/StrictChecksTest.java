@@ -44,7 +44,7 @@ final class StrictChecksTest {
 
     @Override
     protected boolean usesStrictChecks() {
-      return strict;
+      return strict && super.usesStrictChecks();
     }
 
     @Override
@@ -118,7 +118,7 @@ final class StrictChecksTest {
 
     @Override
     protected boolean usesStrictChecks() {
-      return strict;
+      return strict && super.usesStrictChecks();
     }
 
     @Override

@@ -186,7 +186,8 @@ class GangPlacementScenarioTest {
         return new Resolution.Member(group, group);
       }
     };
-    Scenario.withNodes(nodes(4)).using(byLabel).arrives(pod("g-0").label("size", "2"), pod("typo").label("size", "two"))
+    Scenario.withNodes(nodes(4)).allowPluginExceptions()
+        .using(byLabel).arrives(pod("g-0").label("size", "2"), pod("typo").label("size", "two"))
         .then(bound("", 0)).then(stage -> assertThat(stage.pod("typo")).isHeldBecause("plugin BySize failed", "two"))
         .arrives(pod("g-1").label("size", "2")).then(bound("g", 2)).run();
   }

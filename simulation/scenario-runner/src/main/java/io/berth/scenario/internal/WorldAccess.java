@@ -23,5 +23,8 @@ public interface WorldAccess {
 
   void observe(World world, WorldObserver observer);
 
+  /** Leaves it to the world's observers to judge the faults of plugins. Nothing is printed for them. */
+  void leavePluginFaultsToObservers(World world);
+
   @Nullable KnownCluster known(World world);
 }
