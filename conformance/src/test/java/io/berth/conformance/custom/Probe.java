@@ -60,7 +60,8 @@ class Probe implements EnqueueExtensions {
 
   /** Returns the cluster of {@link #asked} for a plugin that throws. */
   static Scenario broken(Remedy remedy, PluginFactory plugin) {
-    return remedy.lenientCluster(scenario -> scenario.using(NAME, plugin), identity()).arrives(remedy.winners(identity()));
+    return remedy.cluster(scenario -> scenario.using(NAME, plugin), identity()).allowPluginExceptions()
+        .arrives(remedy.winners(identity()));
   }
 
   /** Creates an object, which is the plugin's only event. */

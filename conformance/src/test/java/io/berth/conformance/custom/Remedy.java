@@ -70,11 +70,6 @@ enum Remedy {
 
   /** Returns the cluster with these further plugins, after the minimum run time of its replicas. */
   Scenario cluster(UnaryOperator<Scenario> plugins, UnaryOperator<PodFixture> replica) {
-    return lenientCluster(plugins, replica).strict();
-  }
-
-  /** Returns the same for plugins that throw. */
-  Scenario lenientCluster(UnaryOperator<Scenario> plugins, UnaryOperator<PodFixture> replica) {
     Scenario scenario = plugins.apply(profile()).inThisOrderOnly().with(priorityClass("urgent", 90), priorityClass("low", 1))
         .kubelets(kubelets -> kubelets.withTerminationDelay(ofSeconds(5)).withRunTime(pod -> Optional.empty()));
     for (int i = 0; i < NODES; i++) {

@@ -64,7 +64,7 @@ final class RetryPromisesScenarioTest {
 
   /** Returns a cluster with two empty nodes, in which the switch has opened a minute after the pods were rejected. */
   private static Scenario opened(Remedy remedy, PluginFactory plugin) {
-    return remedy.lenientCluster(scenario -> scenario.using(Probe.NAME, plugin), identity())
+    return remedy.cluster(scenario -> scenario.using(Probe.NAME, plugin), identity()).allowPluginExceptions()
         .when("two replicas end", stage -> stage.delete("low0").delete("low1")).after(ofMinutes(1))
         .arrives(remedy.winners(identity())).after(ofMinutes(1)).then(stage -> assertThat(stage.pod("urgent0")).isNotBound())
         .when("the switch opens", Probe::open).after(ofSeconds(11));

@@ -42,11 +42,6 @@ final class DevicePreemptions {
 
   /** Nodes whose pods take all the time to end that they are given, the class {@code gpu}, and a scheduler that preempts for devices. */
   static Scenario withNodes(NodeFixture... nodes) {
-    return allowingExceptions(nodes).strict();
-  }
-
-  /** As {@link #withNodes}, for a test whose plugin throws on purpose. */
-  static Scenario allowingExceptions(NodeFixture... nodes) {
     return Scenario.withNodes(nodes)
         .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
         .gate(FeatureGates.DRA_PREEMPTION, true)

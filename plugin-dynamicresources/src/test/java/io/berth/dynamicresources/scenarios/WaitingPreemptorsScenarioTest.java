@@ -67,7 +67,7 @@ class WaitingPreemptorsScenarioTest {
   /** Nobody is evicted, then, and no claim is released. */
   @Test
   void aPreemptionThatIsNotBegunKeepsNobodyWaiting() {
-    DevicePreemptions.allowingExceptions(node("n").cpu("4"))
+    DevicePreemptions.withNodes(node("n").cpu("4")).allowPluginExceptions()
         .using("Forgetful", handle -> new Forgetful("both"))
         .with(slice("n", "d1", "d2"))
         .with(claim("c1", "gpu", 1), claim("c2", "gpu", 1), claim("two", "gpu", 2), claim("cq", "gpu", 1))

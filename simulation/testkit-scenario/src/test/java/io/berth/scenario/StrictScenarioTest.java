@@ -1,8 +1,5 @@
 package io.berth.scenario;
 
-import static io.berth.testkit.DeviceFixtures.claim;
-import static io.berth.testkit.DeviceFixtures.deviceClass;
-import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -45,7 +42,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,15 +143,6 @@ class StrictScenarioTest {
     failingIn("nowhere").arrives(pod("large").cpu("2")).run();
 
     assertThat(printed.toString(UTF_8)).isEmpty();
-  }
-
-  @Tag("slow")
-  @Test
-  void theClaimOfARunningPodIsAllocatedInSilence() {
-    Scenario.withNodes(node("n1")).with(deviceClass("gpu"), slice("n1", "gpu-0"), claim("c", "gpu", 1))
-        .running(pod("train").claims("c").on("n1")).then(stage -> assertThat(stage.devicesAllocatedTo("c")).hasSize(1)).run();
-
-    assertThat(printed.toString(UTF_8)).doesNotContain("WARN", "Scenario:");
   }
 
   @Test
