@@ -25,10 +25,12 @@ import java.util.Random;
  *
  * @param gangSize 1 for no gangs
  * @param queued whether the pods are in 100 queues, with gangs in KAI's format
+ * @param jobSize the equal pods of a waiting job; one job waits for each node
  */
-record Backlog(int gangSize, boolean queued) {
-  static final Backlog PODS = new Backlog(1, false);
-  static final Backlog GANGS = new Backlog(4, false);
+record Backlog(int gangSize, boolean queued, int jobSize) {
+  static final int JOB_SIZE = 20;
+  static final Backlog PODS = new Backlog(1, false, JOB_SIZE);
+  static final Backlog GANGS = new Backlog(4, false, JOB_SIZE);
   /** The mean of eight pods in half of the pools, and four in the others. */
   static final int RUNNING_PER_NODE = 6;
 
@@ -37,16 +39,18 @@ record Backlog(int gangSize, boolean queued) {
   private static final int POOLS = 10;
   private static final int SIZES = 5;
   private static final int GPUS_PER_NODE = 8;
-  private static final int WAITING_PER_NODE = 20;
-  private static final int JOB_SIZE = 20;
 
   Backlog inQueues() {
-    return new Backlog(gangSize, true);
+    return new Backlog(gangSize, true, jobSize);
+  }
+
+  Backlog withJobsOf(int pods) {
+    return new Backlog(gangSize, queued, pods);
   }
 
   Workload.Builder workload() {
     Workload.Builder workload = Workload.named((gangSize > 1 ? "gang-backlog" : "backlog") + (queued ? "-gpu-cluster" : ""))
-        .nodes(500, Backlog::node).with((nodes, pods) -> objects(nodes)).pods(400, this::waiting).backlog(WAITING_PER_NODE)
+        .nodes(500, Backlog::node).with((nodes, pods) -> objects(nodes)).pods(400, this::waiting).backlog(jobSize)
         .churn(this::endings).gangsOf(gangSize);
     return gangSize > 1 && !queued ? workload.gates(FeatureGates.GENERIC_WORKLOAD) : workload;
   }
@@ -67,7 +71,7 @@ record Backlog(int gangSize, boolean queued) {
       for (int i = 0; i < running.size(); i += gangSize) {
         objects.add(group("running-", i, runningQueue(i)));
       }
-      for (int i = 0; i < nodes * WAITING_PER_NODE; i += gangSize) {
+      for (int i = 0; i < nodes * jobSize; i += gangSize) {
         objects.add(group("gang-", i, waitingQueue(i)));
       }
     }
@@ -94,7 +98,7 @@ record Backlog(int gangSize, boolean queued) {
 
   /** Each run of 50 jobs has every shape once, in an order of its own. */
   private Pod waiting(int i) {
-    int job = i / JOB_SIZE;
+    int job = i / jobSize;
     int shapes = POOLS * SIZES;
     int shape = shuffled(shapes, job / shapes).get(job % shapes);
     return member(shaped(i, shape % POOLS, shape / POOLS), "gang-", i, waitingQueue(i));
@@ -102,7 +106,7 @@ record Backlog(int gangSize, boolean queued) {
 
   /** The first pod or gang ends when the clock starts, and each further one when the room of the one before is taken. */
   private List<Change> endings(int nodes, int pods) {
-    if (nodes * WAITING_PER_NODE < POOLS * SIZES * JOB_SIZE) {
+    if (nodes < POOLS * SIZES) {
       throw new IllegalArgumentException("a backlog needs at least 50 nodes, so that pods of all shapes wait");
     }
     List<Pod> running = running(nodes);
@@ -134,8 +138,8 @@ record Backlog(int gangSize, boolean queued) {
     return QueuedPods.leaf(pod / gangSize % QueuedPods.LEAVES);
   }
 
-  private static String waitingQueue(int pod) {
-    return QueuedPods.leaf(pod / JOB_SIZE % QueuedPods.LEAVES);
+  private String waitingQueue(int pod) {
+    return QueuedPods.leaf(pod / jobSize % QueuedPods.LEAVES);
   }
 
   private HasMetadata group(String prefix, int pod, String queue) {

@@ -15,7 +15,6 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.ResourceClaimController;
-import io.berth.whatif.internal.workload.PodStates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -164,7 +163,7 @@ final class BenchmarkRun {
 
   private void apply(Input.Change change, InMemoryCluster cluster) {
     if (change.delete() && contender.hasQueues()) { // a gang whose members are deleted before they finish would look broken
-      cluster.update(PodStates.finished(requireNonNull(cluster.get((Pod) change.object())), "Succeeded"));
+      cluster.update(Pods.succeeded(requireNonNull(cluster.get((Pod) change.object()))));
     } else if (change.delete()) {
       cluster.remove(change.object());
     } else {

@@ -103,6 +103,10 @@ final class Pods {
     return pod;
   }
 
+  static Pod succeeded(Pod pod) {
+    return pod.edit().editStatus().withPhase("Succeeded").endStatus().build();
+  }
+
   static Pod gated(Pod pod, int i) {
     pod.getSpec().getSchedulingGates().add(new PodSchedulingGate("example.com/hold"));
     return named(pod, "gated-" + i);

@@ -158,6 +158,15 @@ class SchedulingBenchmarkTest {
 
   @Tag("slow")
   @Test
+  void aPacedBacklogIsComparedWithOneOfTwiceTheWaitingPods() throws Exception {
+    PacedBenchmark.run(new String[] {"--nodes", "50", "--pods", "3", "--warmups", "1"}, new PrintStream(out, true, StandardCharsets.UTF_8));
+    assertThat(out.toString(StandardCharsets.UTF_8).lines()).satisfiesExactly(
+        line -> assertThat(line).startsWith("{\"workload\":\"paced\",\"pods\":3,").endsWith("\"kibRatio\":1.0}"),
+        line -> assertThat(line).contains("twice the waiting pods").doesNotContain("\"kibPerPod\":0,"));
+  }
+
+  @Tag("slow")
+  @Test
   void aRunOfATraceEndsWhenEachPodIsBoundOrUnschedulable(@TempDir Path trace) throws Exception {
     Files.writeString(trace.resolve("openb_node_list.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn,8000,8192,1,T4\n");
     Files.writeString(
