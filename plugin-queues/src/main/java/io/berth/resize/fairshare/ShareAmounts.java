@@ -58,7 +58,7 @@ public final class ShareAmounts {
 
   /** Returns the CPU, memory and GPUs among these amounts. */
   public static ShareAmounts of(QueueAmounts amounts) {
-    return of(amounts.get(QueueResource.CPU), amounts.get(QueueResource.MEMORY), amounts.get(QueueResource.GPU));
+    return amounts.isZero() ? ZERO : of(amounts.get(QueueResource.CPU), amounts.get(QueueResource.MEMORY), amounts.get(QueueResource.GPU));
   }
 
   /** Returns the amount of one resource. */
@@ -84,13 +84,18 @@ public final class ShareAmounts {
 
   public ShareAmounts plus(ShareAmounts other) {
     var sum = new ShareAmounts(cpu + other.cpu, memory + other.memory, gpu + other.gpu, null);
-    boolean exact = decimals == null && other.decimals == null
-        && Math.abs(sum.cpu) + Math.abs(sum.memory) + Math.abs(sum.gpu) < WHOLE_BELOW;
-    return exact ? sum : of(resource -> get(resource).add(other.get(resource)));
+    return isExact(sum, other) ? sum : of(resource -> get(resource).add(other.get(resource)));
   }
 
   public ShareAmounts minus(ShareAmounts other) {
-    return of(resource -> get(resource).subtract(other.get(resource)));
+    var rest = new ShareAmounts(cpu - other.cpu, memory - other.memory, gpu - other.gpu, null);
+    return isExact(rest, other) ? rest : of(resource -> get(resource).subtract(other.get(resource)));
+  }
+
+  /** Returns whether the doubles have given the exact result for these amounts and the others. */
+  private boolean isExact(ShareAmounts result, ShareAmounts other) {
+    return decimals == null && other.decimals == null
+        && Math.abs(result.cpu) + Math.abs(result.memory) + Math.abs(result.gpu) < WHOLE_BELOW;
   }
 
   public boolean has(QueueResource resource) {

@@ -125,6 +125,9 @@ public final class StartingNodes {
 
   /** Returns whether any node is starting, if these show which types of nodes have GPUs. */
   public boolean areAnyBeside(List<NodeInfo> started) {
+    if (unfinished().findAny().isEmpty()) {
+      return false;
+    }
     Set<Type> withGpus = started.stream().filter(node -> gpusOf(node.node()) > 0).map(Type::of).collect(Collectors.toSet());
     return unfinished().anyMatch(entry -> entry.stage == Stage.REGISTERED || awaitsGpus(entry, withGpus));
   }

@@ -168,19 +168,19 @@ public final class ReclaimCheck {
     QueueShare giver = giverOf(queue);
     QueueShare taker = takerFrom(queue);
     boolean visits = policy.visitors.test(queue);
-    if (giver == taker || !(visits || job.donors.test(queue)) || isGuaranteed(queue, ShareAmounts.ZERO)) {
-      return null;
-    }
-    if (!visits && !running(giver).isWithin(giver.allocatable())) {
+    Supplier<String> ground = giver == taker || !(visits || job.donors.test(queue)) ? null : groundAgainst(giver, taker, visits);
+    return ground == null || isGuaranteed(queue, ShareAmounts.ZERO) ? null : ground;
+  }
+
+  private @Nullable Supplier<String> groundAgainst(QueueShare giver, QueueShare taker, boolean visits) {
+    ShareAmounts used = running(giver);
+    if (!visits && !used.isWithin(giver.allocatable())) {
       return () -> describeExcess(giver, "share", giver.allocatable());
     }
-    if (!staysWithinQuota(taker)) {
-      return null;
-    }
-    if (!running(giver).isWithin(giver.quota())) {
+    if (!used.isWithin(giver.quota()) && staysWithinQuota(taker)) {
       return () -> describeExcess(giver, "quota", giver.quota()) + ", and " + taker.name() + " stays within its own";
     }
-    return !visits && outranks(taker, giver)
+    return !visits && outranks(taker, giver) && staysWithinQuota(taker)
         ? () -> "queue " + giver.name() + " has a lower priority than " + taker.name() + ", which stays within its quota"
         : null;
   }
@@ -199,7 +199,11 @@ public final class ReclaimCheck {
 
   private boolean staysWithinQuota(QueueShare level) {
     ShareAmounts countedAs = policy.guaranteed == null ? ShareAmounts.ZERO : job.demand;
-    return QuotaStanding.borrowedBy(level.queue(), allocated(level).plus(job.demand), countedAs) == null;
+    return borrowedBy(level, allocated(level).plus(job.demand), countedAs) == null;
+  }
+
+  private static @Nullable QueueResource borrowedBy(QueueShare level, ShareAmounts used, ShareAmounts countedAs) {
+    return used.isWithin(level.quota()) ? null : QuotaStanding.borrowedBy(level.queue(), used, countedAs);
   }
 
   /**
@@ -217,11 +221,11 @@ public final class ReclaimCheck {
     List<QueueShare> path = leaf.path();
     QueueResource ofParent = null;
     for (int i = path.indexOf(giverOf(leaf)); i >= 0; i--) {
-      QueueInfo level = path.get(i).queue();
-      ShareAmounts used = running(path.get(i));
-      QueueResource borrowed = QuotaStanding.borrowedBy(level, used, victim);
+      QueueShare level = path.get(i);
+      ShareAmounts used = running(level);
+      QueueResource borrowed = borrowedBy(level, used, victim);
       if (borrowed == null) {
-        return used.isWithin(ShareAmounts.of(resource -> QueueShare.bound(level, Bound.LIMIT, resource))) && !holdsWhatJobOwns(path.get(i))
+        return (used.isWithin(level.allocatable()) || (isWithinLimit(level, used) && !holdsWhatJobOwns(level, used)))
             && (ofParent == null || coversChildren(quotas, path.get(i + 1), ofParent));
       }
       ofParent = borrowed;
@@ -233,11 +237,14 @@ public final class ReclaimCheck {
    * Returns whether the queue is above its share of CPUs or memory, which are thus scarce, and the job has a quota for them. One of two
    * quotas must give way then, and that is the one of 0.
    */
-  private boolean holdsWhatJobOwns(QueueShare level) {
+  private boolean holdsWhatJobOwns(QueueShare level, ShareAmounts used) {
     ShareAmounts owned = QuotaStanding.counted(job.queue.queue(), job.demand, job.demand);
     return staysWithinQuota(job.queue)
-        && ShareAmounts.RESOURCES.stream()
-            .anyMatch(resource -> owned.has(resource) && running(level).exceeds(level.allocatable(), resource));
+        && ShareAmounts.RESOURCES.stream().anyMatch(resource -> owned.has(resource) && used.exceeds(level.allocatable(), resource));
+  }
+
+  private static boolean isWithinLimit(QueueShare level, ShareAmounts used) {
+    return used.isWithin(ShareAmounts.of(resource -> QueueShare.bound(level.queue(), Bound.LIMIT, resource)));
   }
 
   private static boolean coversChildren(QueueTree quotas, QueueShare parent, QueueResource resource) {

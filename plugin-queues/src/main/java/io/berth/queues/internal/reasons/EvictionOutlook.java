@@ -39,8 +39,8 @@ public final class EvictionOutlook {
   private static final Duration LONGEST_PROTECTION = Duration.ofDays(365);
   private static final Duration PROMISE_KEPT_FOR = Duration.ofMinutes(4);
   /** Each counted step of a search defers the next ones by this time, apart from a first allowance. */
-  private static final Duration TIME_OF_STEP = Duration.ofNanos(200_000);
-  private static final Duration ALLOWANCE = Duration.ofSeconds(8);
+  private static final Duration TIME_OF_STEP = Duration.ofMillis(1);
+  private static final Duration ALLOWANCE = Duration.ofSeconds(40);
 
   private final Handle handle;
   private final EngineView engine;
@@ -62,16 +62,37 @@ public final class EvictionOutlook {
     boolean hasGivenUp();
   }
 
-  private record Cause(RefusalKind kind, String subject, @Nullable Instant until) {
+  private record Cause(RefusalKind kind, String subject) {
     static Cause of(Refusal refusal) {
-      return new Cause(refusal.kind(), refusal.subject(), refusal.until());
+      return new Cause(refusal.kind(), refusal.subject());
     }
   }
 
   /** The job is named by its gang, or by the first of equal pods. */
   private record Question(String job, Set<Cause> causes) {}
 
-  private record Answer(UnaryOperator<Refusal> correction, Instant expiry) {}
+  /**
+   * The result of a search.
+   *
+   * @param checked the refusals for which it was made
+   * @param from when the job finds victims. The protections that end earlier do not suffice, so their ends need no new search
+   */
+  private record Answer(UnaryOperator<Refusal> correction, Instant expiry, List<Refusal> checked, Instant from) {
+    boolean covers(Refusal refusal) {
+      return checked.stream().anyMatch(old -> old.hasSameCause(refusal) || followsInTime(old, refusal));
+    }
+
+    private boolean followsInTime(Refusal old, Refusal refusal) {
+      Instant before = old.until();
+      Instant until = refusal.until();
+      return Cause.of(old).equals(Cause.of(refusal)) && before != null && until != null && until.isAfter(before) && !until.isAfter(from);
+    }
+
+    /** A promise outlives its expiry, since the budget may be spent when it is due for another check. */
+    boolean isOver(Instant now) {
+      return !now.isBefore(expiry) && !now.isBefore(from);
+    }
+  }
 
   EvictionOutlook(Handle handle, EngineView engine, Function<PodInfo, Optional<Searches>> searchesOf) {
     this.handle = handle;
@@ -87,19 +108,19 @@ public final class EvictionOutlook {
     }
     Instant now = handle.timers().now();
     var question = new Question(jobOf(pod), blaming.stream().map(Cause::of).collect(Collectors.toSet()));
-    Answer known = answers.get(question);
+    Answer last = answers.get(question);
+    Answer known = last != null && blaming.stream().allMatch(last::covers) ? last : null;
     boolean isDue = (known == null || !now.isBefore(known.expiry)) && paidAt.isBefore(now.plus(ALLOWANCE));
     Searches searches = isDue && EnginePlanning.canBeginTrial(handle) ? searchesOf.apply(pod).orElse(null) : null;
     if (searches != null) {
-      answers.values().removeIf(answer -> !now.isBefore(answer.expiry));
+      answers.values().removeIf(answer -> answer.isOver(now));
       Answer found = search(searches, blaming, now);
-      known = searches.hasGivenUp() ? new Answer(EvictionOutlook::hedged, now.plus(PROMISE_KEPT_FOR)) : found;
+      known = searches.hasGivenUp() ? new Answer(EvictionOutlook::hedged, now.plus(PROMISE_KEPT_FOR), blaming, now) : found;
       answers.put(question, known);
       paidAt = Collections.max(List.of(paidAt, now)).plus(TIME_OF_STEP.multipliedBy(searches.spentSteps()));
     }
-    UnaryOperator<Refusal> correction = known == null ? null : known.correction;
-    Set<Cause> checked = question.causes;
-    return correction == null ? null : refusal -> checked.contains(Cause.of(refusal)) ? correction.apply(refusal) : hedged(refusal);
+    Answer answer = known;
+    return answer == null ? null : refusal -> answer.covers(refusal) ? answer.correction.apply(refusal) : hedged(refusal);
   }
 
   private String jobOf(PodInfo pod) {
@@ -124,13 +145,13 @@ public final class EvictionOutlook {
     Refusal lasting = then == null ? null : searches.refusalAt(stated.plus(LONGEST_PROTECTION));
     if (lasting != null) {
       Refusal instead = blamesRule(lasting) && !searches.fitsWithoutProtectedPods() ? ReclaimRefusals.NO_ROOM : lasting;
-      return new Answer(refusal -> instead.withClause(refusal.clause()), now.plusSeconds(1));
+      return new Answer(refusal -> instead.withClause(refusal.clause()), now.plusSeconds(1), blaming, now);
     }
     if (blaming.stream().anyMatch(ReclaimRefusals.NEVER_PREEMPTS::hasSameCause)) {
-      return new Answer(refusal -> ReclaimRefusals.NEVER_PREEMPTS.withClause(refusal.clause()), now.plus(PROMISE_KEPT_FOR));
+      return new Answer(refusal -> ReclaimRefusals.NEVER_PREEMPTS.withClause(refusal.clause()), now.plus(PROMISE_KEPT_FOR), blaming, now);
     }
-    Instant from = then == null ? stated : firstTimeWithVictims(searches, stated);
-    return new Answer(refusal -> isPromise(refusal) ? promising(from, refusal) : refusal, now.plus(PROMISE_KEPT_FOR));
+    Instant from = then == null ? stated : firstTimeWithVictims(searches, stated, then);
+    return new Answer(refusal -> isPromise(refusal) ? promising(from, refusal) : refusal, now.plus(PROMISE_KEPT_FOR), blaming, from);
   }
 
   /** The job's own delay must be over, and the first protection. */
@@ -138,10 +159,12 @@ public final class EvictionOutlook {
     return blaming.stream().filter(EvictionOutlook::isPromise).min(Refusal.DECIDING_FIRST).map(Refusal::until);
   }
 
-  private static Instant firstTimeWithVictims(Searches searches, Instant tooEarly) {
+  /** The refusal at the time that is too early names the next end of a protection, where the search starts. */
+  private static Instant firstTimeWithVictims(Searches searches, Instant tooEarly, Refusal refusal) {
     List<Boolean> seconds = Collections.nCopies((int) LONGEST_PROTECTION.toSeconds(), true);
+    long likely = Math.max(0, Duration.between(tooEarly, requireNonNullElse(refusal.until(), tooEarly)).toSeconds());
     List<Boolean> wait =
-        VictimPrefixSearch.shortest(seconds,
+        VictimPrefixSearch.shortest(seconds, (int) Math.min(likely, seconds.size()),
             some -> searches.hasGivenUp() || searches.refusalAt(tooEarly.plusSeconds(some.size())) == null);
     return tooEarly.plusSeconds(requireNonNullElse(wait, seconds).size());
   }

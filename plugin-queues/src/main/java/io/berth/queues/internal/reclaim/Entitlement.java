@@ -2,6 +2,7 @@ package io.berth.queues.internal.reclaim;
 
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.fairshare.ReclaimCheck;
+import io.berth.queues.internal.search.RunningPod;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueAmounts;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The usage by which one job's right to reclaim is judged. The victims of some queues <em>free quota</em>, and are taken off that usage first.
@@ -86,6 +88,21 @@ final class Entitlement {
     QueueAmounts ofLeaf = usage.apply(job.queue().name()).allocated();
     return checkWithout(level -> countsSiblings() ? usage.apply(level.name()).allocated().minus(ofLeaf).plus(ownVictims) : ownVictims,
         demand);
+  }
+
+  /** Returns whether {@link #checkAtBest} counts on other queues than the job's own. */
+  boolean countsOnSiblings() {
+    return countsSiblings() && !job.queue().isTop();
+  }
+
+  /**
+   * Returns the rules as if the job's queue used this much less, and its siblings had lost all of these pods. For example, a team that
+   * borrows gets only its siblings' young pods. Its department may then stay above its quota, and so has no right to other departments' jobs.
+   */
+  ReclaimCheck checkAtBest(QueueAmounts ownVictims, Stream<RunningPod> offered) {
+    List<RunningPod> others = offered.filter(pod -> !pod.queue().equals(job.queue().name())).distinct().toList();
+    return checkWithout(level -> others.stream().filter(pod -> pod.path().contains(level.name())).map(RunningPod::charge)
+        .reduce(ownVictims, QueueAmounts::plus), demand);
   }
 
   /** Returns the rules for a job of this demand, if each level of its path used so much less. */

@@ -313,9 +313,34 @@ final class ReclaimAttempt {
     if (atEntry.isPresent()) {
       return new Refused(atEntry.get());
     }
+    ReclaimOffer widest = offerUnder(atBest);
+    if (!entitlement.countsOnSiblings()) {
+      return searchOffer(widest, atBest, entitlement, own);
+    }
+    ReclaimCheck bounded =
+        entitlement.checkAtBest(freed, Stream.concat(widest.obtainable(), own.stream()).flatMap(unit -> unit.pods().stream()));
+    Outcome outcome = searchOffer(offerUnder(bounded), bounded, entitlement, own);
+    if (outcome instanceof Refused && !steps.isSpent()) {
+      shortcutCheck.run(() -> checkBoundOfSiblings(widest, atBest, entitlement, own));
+    }
+    return outcome;
+  }
+
+  private void checkBoundOfSiblings(ReclaimOffer widest, ReclaimCheck atBest, Entitlement entitlement, List<PricedUnit> own) {
+    var unbounded = new ReclaimAttempt(shared, givers, starting, job, new Lifted(lifted.horizon, true), StepBudget.ofTask(queues));
+    if (unbounded.searchOffer(widest, atBest, entitlement, own) instanceof Found) {
+      shortcutCheck.fail("the siblings of pod " + job.head().key() + " are taken to free too little quota, but it can reclaim");
+    }
+  }
+
+  private ReclaimOffer offerUnder(ReclaimCheck atBest) {
     steps.spend(shared.shares.byName().size());
     var offer = new ReclaimOffer(shared, givers, job, atBest, lifted.horizon);
     offer.firstEnd().ifPresent(this::retryAt);
+    return offer;
+  }
+
+  private Outcome searchOffer(ReclaimOffer offer, ReclaimCheck atBest, Entitlement entitlement, List<PricedUnit> own) {
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
     List<PricedUnit> units = offer.units();
     steps.read(units.size());

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The units of other queues that one job may reclaim, at the prices that they have for it. A configured minimum run time keeps a job out of
@@ -154,6 +155,11 @@ final class ReclaimOffer {
   /** Returns whether the job may take some of those units if no others make room. */
   boolean hasLastResort() {
     return overridesProtection && !yielding.isEmpty();
+  }
+
+  /** Returns all units that the job may get, without their prices for it. */
+  Stream<PricedUnit> obtainable() {
+    return Stream.concat(unprotected.values().stream().flatMap(List::stream), yielding.stream());
   }
 
   /** Returns the units without any protection. */

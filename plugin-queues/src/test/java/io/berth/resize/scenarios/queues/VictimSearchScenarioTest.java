@@ -17,8 +17,11 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -403,6 +406,41 @@ final class VictimSearchScenarioTest {
     nodes.submit(4, 8);
     assertThat(nodes.victims()).isEmpty();
     assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isNaN();
+  }
+
+  /** The gang's department would be within its quota without the sibling's jobs, but a team that borrows cannot take those. */
+  @Tag("slow")
+  @ParameterizedTest(name = "the gang's team has a quota of {0}")
+  @CsvSource({"16, false", "48, true"})
+  void aGangCountsOnlyOnTheSiblingsJobsThatItMayTake(int quota, boolean reclaims) {
+    nodes.addNodes(24);
+    nodes.add(queue("department", "", 48), queue(OWN, "department", quota).withWeight("gpu", 100), queue("sibling", "department", 0),
+        queue("other", "", 0));
+    range(0, 3).forEach(node -> nodes.add(nodes.running("high", OWN, node, 8, 5).priority(50).obj()));
+    nodes.runEach("sibling", "sibling", range(3, 13), 1, 8, 5);
+    nodes.runEach("low", OWN, range(13, 24), 1, 1, 5);
+    nodes.runEach("other", "other", range(13, 24), 7, 1, 5);
+    nodes.submit(2, 8);
+    assertThat(nodes.victims().isEmpty()).isEqualTo(!reclaims);
+    assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isNaN();
+  }
+
+  /** Many protections end before the one that matters, and each of them changes the gang's refusal. */
+  @Tag("slow")
+  @Test
+  void aPromisedTimeStaysWhileEarlierProtectionsEnd() {
+    nodes.fairShare.put("defaultReclaimMinRuntime", "1h");
+    String borrower = nodes.prepare(BusyNodes.Remedy.RECLAIM, 64);
+    var random = new Random(1);
+    range(0, 256).forEach(i -> nodes.add(nodes.running("protected", borrower, i / 4, 2, random.nextDouble(0.9, 0.99)).obj()));
+    nodes.submit(8, 8);
+    Set<String> promises = new HashSet<>();
+    while (nodes.victims().isEmpty()) {
+      String message = BusyNodes.messageOf(nodes.podsOf("urgent").get(0));
+      assertThat(message).doesNotContain("if that makes enough room");
+      promises.add(message.replaceFirst("(?s).*? from (\\S+Z).*", "$1"));
+    }
+    assertThat(promises).singleElement().asString().matches("\\S+Z");
   }
 
   @Test
