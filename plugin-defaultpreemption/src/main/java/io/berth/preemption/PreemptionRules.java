@@ -4,6 +4,7 @@ import io.berth.framework.PreemptorEligibility;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.VictimOrder;
 import java.util.Objects;
+import java.util.function.BinaryOperator;
 
 /**
  * What an embedder may change about preemption: who may preempt, who may be evicted, and who is spared before whom. Upstream's own rules
@@ -45,6 +46,29 @@ public record PreemptionRules(PreemptorEligibility preemptor, VictimEligibility 
   /** These rules and one more for victims. */
   public PreemptionRules andVictim(VictimEligibility rule) {
     return new PreemptionRules(preemptor, victim.and(rule), order);
+  }
+
+  /**
+   * Returns these rules together with others.
+   *
+   * @throws IllegalArgumentException if each has its own order, since only one could decide
+   */
+  public PreemptionRules and(PreemptionRules other) {
+    if (!order.equals(other.order) && !order.equals(VictimOrder.UPSTREAM) && !other.order.equals(VictimOrder.UPSTREAM)) {
+      throw new IllegalArgumentException("both sets of preemption rules order the victims; give one of them both orders, with orderedBy");
+    }
+    return new PreemptionRules(
+        combined(preemptor, other.preemptor, PreemptorEligibility.ALL, PreemptorEligibility::and),
+        combined(victim, other.victim, VictimEligibility.ALL, VictimEligibility::and),
+        order.equals(VictimOrder.UPSTREAM) ? other.order : order);
+  }
+
+  /** Keeps the rule that allows all, by which preemption knows that it may cache its dry runs. */
+  private static <T> T combined(T first, T second, T all, BinaryOperator<T> and) {
+    if (first.equals(all)) {
+      return second;
+    }
+    return second.equals(all) ? first : and.apply(first, second);
   }
 
   /** These rules with another order, which decides before the present one does. */

@@ -92,20 +92,32 @@ public final class DefaultProfile {
   /** Builds a variation of the default profile. Not thread-safe. */
   public static final class Builder {
     private final Profile.Builder profile;
+    private DefaultPreemptionArgs preemptionArgs = DefaultPreemptionArgs.DEFAULT;
+    private PreemptionRules preemptionRules = PreemptionRules.UPSTREAM;
 
     private Builder(String schedulerName) {
       profile = Profile.builder(schedulerName);
       NAMES.forEach(name -> profile.enable(name, factory(name, Map.of()), weight(name)));
     }
 
-    /** Sets the rules for which pods may preempt and which may be evicted; the arguments are upstream's defaults. */
+    /**
+     * Adds rules for which pods may preempt and which may be evicted. Those of earlier calls still apply.
+     *
+     * @throws IllegalArgumentException if an earlier call had another order of victims, or {@link #replace} has given the plugin rules
+     */
     public Builder preemption(PreemptionRules rules) {
-      return preemption(DefaultPreemptionArgs.DEFAULT, rules);
+      return preemption(preemptionArgs, rules);
     }
 
-    /** Sets the arguments and the rules of preemption. */
+    /** Sets the arguments of preemption, and {@linkplain #preemption(PreemptionRules) adds rules}. */
     public Builder preemption(DefaultPreemptionArgs args, PreemptionRules rules) {
-      return replace(DefaultPreemption.NAME, DefaultPreemption.factory(args, rules));
+      if (preemptionRules.equals(PreemptionRules.UPSTREAM)) {
+        profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(args)); // refuses to drop the rules of another factory
+      }
+      preemptionRules = preemptionRules.and(rules);
+      preemptionArgs = args;
+      profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(args, preemptionRules));
+      return this;
     }
 
     /** Sets the arguments of device allocation. */
@@ -125,6 +137,9 @@ public final class DefaultProfile {
 
     /** Replaces a plugin, keeping its position and weight; see {@link Profile.Builder#replace}. */
     public Builder replace(String name, PluginFactory factory) {
+      if (name.equals(DefaultPreemption.NAME)) {
+        preemptionRules = PreemptionRules.UPSTREAM;
+      }
       return configure(builder -> builder.replace(name, factory));
     }
 
