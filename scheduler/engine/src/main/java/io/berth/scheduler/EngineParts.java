@@ -82,7 +82,7 @@ record EngineParts(
     EffectiveRequests requests = builder.requests(); // it may throw, so it comes before all that must be closed
     boolean allGiven = builder.timers != null && builder.schedulingExecutor != null && builder.workExecutor != null;
     OwnThreads own = allGiven ? null : new OwnThreads();
-    Timers timers = builder.timers == null ? Objects.requireNonNull(own).timers() : builder.timers;
+    Timers timers = builder.timers == null ? Objects.requireNonNull(own).timers(builder.clock) : builder.timers;
     SchedulingThread thread =
         new SchedulingThread(
             builder.schedulingExecutor == null

@@ -5,6 +5,8 @@ import io.berth.framework.Timers;
 import io.berth.scheduler.internal.cycle.UnseededRandom;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -15,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The machine's own clock, threads and chance, for schedulers that were given none. The only place of this module that makes any. */
 final class OwnThreads implements AutoCloseable {
@@ -67,6 +70,28 @@ final class OwnThreads implements AutoCloseable {
 
   Timers timers() {
     return new RealTime(clock);
+  }
+
+  /** Returns timers that show the time of the source, if there is one. Delays and durations are real in any case. */
+  Timers timers(@Nullable InstantSource source) {
+    return source == null ? timers() : new OtherTime(source, timers());
+  }
+
+  private record OtherTime(InstantSource source, Timers real) implements Timers {
+    @Override
+    public Instant now() {
+      return source.instant();
+    }
+
+    @Override
+    public long nanoTime() {
+      return real.nanoTime();
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+      return real.schedule(delay, task);
+    }
   }
 
   /** Interrupts each task that keeps a closed scheduler from its end, unless it runs on an executor of the application. */

@@ -14,6 +14,7 @@ import io.berth.objects.internal.watches.ApiServerSession.LeaseName;
 import io.berth.scheduler.internal.state.ConfigMapStorage;
 import io.berth.services.internal.state.StateStorage;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class SchedulerBuilder {
   @Nullable Cluster cluster;
   @Nullable ClusterEvents watches;
   @Nullable Timers timers;
+  /** Replaces only the time of the scheduler's own timers. */
+  @Nullable InstantSource clock;
   @Nullable Executor schedulingExecutor;
   @Nullable Executor workExecutor;
   @Nullable RandomGenerator random;

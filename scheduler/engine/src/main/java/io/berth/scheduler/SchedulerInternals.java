@@ -3,6 +3,7 @@ package io.berth.scheduler;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.waiting.WaitReason;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** The way into this package for the internal ones. */
@@ -10,6 +11,11 @@ final class SchedulerInternals implements SchedulerAccess {
   @Override
   public Optional<WaitReason> reasonOf(QueueView queue, String key) {
     return queue.reasonOf(key);
+  }
+
+  @Override
+  public void setClock(SchedulerBuilder builder, InstantSource clock) {
+    builder.clock = clock;
   }
 
   @Override

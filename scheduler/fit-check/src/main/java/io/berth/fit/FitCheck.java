@@ -16,6 +16,7 @@ import io.berth.scheduler.internal.DryRunScheduler;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -84,6 +85,9 @@ public final class FitCheck implements AutoCloseable {
     builder.profiles.forEach(settings::profile);
     if (builder.effectiveRequests != null) {
       settings.effectiveRequests(builder.effectiveRequests);
+    }
+    if (builder.clock != null) {
+      SchedulerAccess.get().setClock(settings, builder.clock);
     }
     scheduler = settings.build();
     dryRun = SchedulerAccess.get().dryRun(scheduler);
@@ -270,6 +274,7 @@ public final class FitCheck implements AutoCloseable {
     private FeatureGates featureGates = FeatureGates.defaults();
     private @Nullable EffectiveRequests effectiveRequests;
     private @Nullable Boolean toleratesExtendedResources;
+    private @Nullable InstantSource clock;
 
     private Builder() {}
 
@@ -288,6 +293,15 @@ public final class FitCheck implements AutoCloseable {
     /** Sets how requests are counted; the default is the profiles' rule. */
     public Builder effectiveRequests(EffectiveRequests value) {
       effectiveRequests = requireNonNull(value, "effectiveRequests");
+      return this;
+    }
+
+    /**
+     * Sets the time that plugins and eviction rules see, such as a {@code Clock.fixed} at the moment when objects were saved. The default
+     * is the machine's clock. It is read on the check's threads. Time limits still pass in real time.
+     */
+    public Builder clock(InstantSource value) {
+      clock = requireNonNull(value, "clock");
       return this;
     }
 

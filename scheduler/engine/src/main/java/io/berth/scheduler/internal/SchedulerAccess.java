@@ -3,7 +3,9 @@ package io.berth.scheduler.internal;
 import io.berth.framework.internal.Bridge;
 import io.berth.scheduler.QueueView;
 import io.berth.scheduler.Scheduler;
+import io.berth.scheduler.SchedulerBuilder;
 import io.berth.services.internal.waiting.WaitReason;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** The package-private methods of the scheduler that Berth's other packages need. */
@@ -15,6 +17,9 @@ public interface SchedulerAccess {
   }
 
   Optional<WaitReason> reasonOf(QueueView queue, String key);
+
+  /** Has a scheduler with its own threads read the time from this clock. */
+  void setClock(SchedulerBuilder builder, InstantSource clock);
 
   /** Takes over a scheduler that has not started. Any thread. */
   DryRunScheduler dryRun(Scheduler scheduler);
