@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plugin's rules for who may evict whom. Preemption, resizes, reclaims and plans ask every such plugin of the preemptor's profile, and one
- * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers. A new search
- * for a plan follows such an event within 30 s.
+ * refusal decides. A pod that a refusal keeps pending is retried at {@linkplain PreemptionEligibility.NotEligible#until the refusal's end},
+ * on the events that the plugin registers, after {@link Handle#activate}, and at least every five minutes. A new search for a plan follows
+ * within 30 s.
  *
  * <p>Called on the scheduler's thread, once for each search. An exception is a refusal. The preemptor is the pod that gets the room;
  * a plan that only empties nodes has none, and asks only {@link #refusalsToMove} and {@link #groupOf}.

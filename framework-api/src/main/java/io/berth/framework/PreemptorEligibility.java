@@ -2,6 +2,7 @@ package io.berth.framework;
 
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.function.Function;
 
 /**
@@ -45,20 +46,58 @@ public interface PreemptorEligibility {
       public PreemptorEligibility forCause(EvictionCause cause) {
         return rules.apply(cause).forCause(cause);
       }
+
+      @Override
+      public PreemptorEligibility atTime(Instant now) {
+        return byCause(cause -> forCause(cause).atTime(now));
+      }
+    };
+  }
+
+  /** Returns the rule that applies at one time: this rule, unless it was made by {@link #byTime}. */
+  default PreemptorEligibility atTime(Instant now) {
+    return this;
+  }
+
+  /** Returns a rule that depends on the scheduler's time, as {@link VictimEligibility#byTime} does. */
+  static PreemptorEligibility byTime(Function<Instant, PreemptorEligibility> rules) {
+    return new PreemptorEligibility() {
+      @Override
+      public PreemptionEligibility eligibleToPreempt(PodInfo preemptor, String nominatedNode, Snapshot snapshot) {
+        throw new IllegalStateException("a rule that byTime has made needs a time; call atTime first");
+      }
+
+      @Override
+      public PreemptorEligibility forCause(EvictionCause cause) {
+        return byTime(now -> rules.apply(now).forCause(cause));
+      }
+
+      @Override
+      public PreemptorEligibility atTime(Instant now) {
+        return rules.apply(now).atTime(now);
+      }
     };
   }
 
   /** This rule, then another one; the first no ends it. */
   default PreemptorEligibility and(PreemptorEligibility next) {
-    return byCause(cause -> {
-      PreemptorEligibility first = forCause(cause);
-      PreemptorEligibility second = next.forCause(cause);
-      return (preemptor, nominatedNode, snapshot) -> {
+    return byCause(cause -> both(forCause(cause), next.forCause(cause)));
+  }
+
+  private static PreemptorEligibility both(PreemptorEligibility first, PreemptorEligibility second) {
+    return new PreemptorEligibility() {
+      @Override
+      public PreemptionEligibility eligibleToPreempt(PodInfo preemptor, String nominatedNode, Snapshot snapshot) {
         PreemptionEligibility eligibility = first.eligibleToPreempt(preemptor, nominatedNode, snapshot);
         return eligibility instanceof PreemptionEligibility.Eligible
             ? second.eligibleToPreempt(preemptor, nominatedNode, snapshot)
             : eligibility;
-      };
-    });
+      }
+
+      @Override
+      public PreemptorEligibility atTime(Instant now) {
+        return both(first.atTime(now), second.atTime(now));
+      }
+    };
   }
 }

@@ -3,6 +3,7 @@ package io.berth.framework;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,12 @@ public interface VictimEligibility {
       public VictimEligibility forCause(EvictionCause cause) {
         return cachedBy(signature, rule.forCause(cause));
       }
+
+      @Override
+      public VictimEligibility atTime(Instant now) {
+        VictimEligibility present = rule.atTime(now);
+        return present.equals(rule) ? this : present; // no signature covers the time
+      }
     };
   }
 
@@ -87,21 +94,70 @@ public interface VictimEligibility {
       public VictimEligibility forCause(EvictionCause cause) {
         return rules.apply(cause).forCause(cause);
       }
+
+      @Override
+      public VictimEligibility atTime(Instant now) {
+        return byCause(cause -> forCause(cause).atTime(now));
+      }
+    };
+  }
+
+  /** Returns the rule that applies at one time: this rule, unless it was made by {@link #byTime}. */
+  default VictimEligibility atTime(Instant now) {
+    return this;
+  }
+
+  /**
+   * Returns a rule that depends on the scheduler's time, which may be virtual. The function is called once for each search, and its rule's
+   * answers are never cached. Its refusals should {@linkplain PreemptionEligibility#notEligible(String, Instant) name their end}. To call
+   * the result yourself, as in a test, give it a time with {@link #atTime}.
+   */
+  static VictimEligibility byTime(Function<Instant, VictimEligibility> rules) {
+    return new VictimEligibility() {
+      @Override
+      public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
+        throw new IllegalStateException("a rule that byTime has made needs a time; call atTime first");
+      }
+
+      @Override
+      public VictimEligibility forCause(EvictionCause cause) {
+        return byTime(now -> rules.apply(now).forCause(cause));
+      }
+
+      @Override
+      public VictimEligibility atTime(Instant now) {
+        return cachedBy(preemptor -> null, rules.apply(now).atTime(now));
+      }
     };
   }
 
   /** This rule, then another one; the first no ends it. */
   default VictimEligibility and(VictimEligibility next) {
-    return byCause(cause -> {
-      VictimEligibility first = forCause(cause);
-      VictimEligibility second = next.forCause(cause);
-      return cachedBy(preemptor -> signatureOfBoth(first, second, preemptor), (preemptor, victim, node) -> {
+    return byCause(cause -> both(forCause(cause), next.forCause(cause)));
+  }
+
+  private static VictimEligibility both(VictimEligibility first, VictimEligibility second) {
+    return new VictimEligibility() {
+      @Override
+      public PreemptionEligibility eligibleAsVictim(PodInfo preemptor, PodInfo victim, NodeInfo node) {
         PreemptionEligibility eligibility = first.eligibleAsVictim(preemptor, victim, node);
         return eligibility instanceof PreemptionEligibility.Eligible
             ? second.eligibleAsVictim(preemptor, victim, node)
             : eligibility;
-      });
-    });
+      }
+
+      @Override
+      public @Nullable Object victimSignature(PodInfo preemptor) {
+        return signatureOfBoth(first, second, preemptor);
+      }
+
+      @Override
+      public VictimEligibility atTime(Instant now) {
+        VictimEligibility firstNow = first.atTime(now);
+        VictimEligibility secondNow = second.atTime(now);
+        return firstNow.equals(first) && secondNow.equals(second) ? this : both(firstNow, secondNow);
+      }
+    };
   }
 
   private static @Nullable Object signatureOfBoth(VictimEligibility first, VictimEligibility second, PodInfo preemptor) {

@@ -1,12 +1,15 @@
 package io.berth.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +82,28 @@ final class PreemptionRulePortsTest {
 
     assertThat(rule.eligibleToPreempt(pod("p", 1, null), "n1", NOTHING)).isSameAs(no);
     assertThat(asked).containsExactly("a of p on n1", "b of p on n1");
+  }
+
+  @Test
+  void aRuleByTimeGetsItsTimeAndCauseThroughEachCombination() {
+    VictimEligibility rule = VictimEligibility.ALL.and(VictimEligibility.cachedBy(PodInfo::namespace, VictimEligibility.byTime(
+        now -> VictimEligibility.byCause(cause -> (preemptor, victim, node) -> PreemptionEligibility.notEligible(cause.name(), now)))));
+    PodInfo pod = pod("p", 1, null);
+    NodeInfo node = NodeInfo.of(new NodeBuilder().withNewMetadata().withName("n1").endMetadata().build());
+    for (VictimEligibility present : List.of(rule.forCause(EvictionCause.RECLAIM).atTime(Instant.EPOCH),
+        rule.atTime(Instant.EPOCH).forCause(EvictionCause.RECLAIM))) {
+      assertThat(present.eligibleAsVictim(pod, pod, node)).isEqualTo(PreemptionEligibility.notEligible("RECLAIM", Instant.EPOCH));
+      assertThat(present.victimSignature(pod)).isNull();
+    }
+    assertThatIllegalStateException().isThrownBy(() -> rule.eligibleAsVictim(pod, pod, node)).withMessageContaining("call atTime");
+  }
+
+  @Test
+  void aRuleThatIgnoresTheTimeKeepsItsSignature() {
+    VictimEligibility rule = VictimEligibility.cachedBy(PodInfo::namespace, VictimEligibility.ALL.and(victims("a", PreemptionEligibility.ELIGIBLE)))
+        .forCause(EvictionCause.PREEMPTION);
+    PodInfo pod = pod("p", 1, null);
+    assertThat(rule.atTime(Instant.EPOCH).victimSignature(pod)).isNotNull().isEqualTo(rule.victimSignature(pod));
   }
 
   @Test

@@ -148,6 +148,11 @@ public final class DefaultPreemption
   }
 
   @Override
+  public boolean hasCustomRules() {
+    return hasOwnRules(rules);
+  }
+
+  @Override
   public RejectionKind rejectionKind() {
     return RejectionKind.PRECEDENCE;
   }
@@ -199,7 +204,7 @@ public final class DefaultPreemption
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
     String nominated = preemptor.resizeDeferred() ? "" : PreemptorCheck.nominatedNode(handle, preemptor);
-    return rules.preemptor().forCause(cause).eligibleToPreempt(preemptor, nominated, handle.snapshot());
+    return rules.preemptor().forCause(cause).atTime(handle.timers().now()).eligibleToPreempt(preemptor, nominated, handle.snapshot());
   }
 
   @Override

@@ -31,6 +31,7 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.StartCheck;
@@ -81,6 +82,7 @@ final class GangPreemption {
   private final RoomControl room;
   private final UnreleasedPods unreleased;
   private final AwaitedEvents awaitedEvents;
+  private final RuleRefusals ruleRefusals;
   private final Supplier<QueueRules> queueRules;
   private final RejectionKinds rejectionKinds;
   private final UndecidedNodes undecidedNodes;
@@ -96,6 +98,7 @@ final class GangPreemption {
     this.room = services.room;
     this.unreleased = services.unreleased;
     this.awaitedEvents = services.awaitedEvents;
+    this.ruleRefusals = services.ruleRefusals;
     this.queueRules = services.queueRules;
     this.rejectionKinds = services.rejectionKinds;
     this.undecidedNodes = services.undecidedNodes;
@@ -181,6 +184,7 @@ final class GangPreemption {
     private final Set<String> leaving = new HashSet<>();
     private final Set<String> overBudget = new HashSet<>();
     private final Map<String, Integer> weights = new HashMap<>();
+    private List<String> ruleReasons = List.of();
     private List<PodInfo> placed = List.of();
     private Map<String, List<PodInfo>> membersOn = Map.of();
 
@@ -193,7 +197,11 @@ final class GangPreemption {
 
     PostFilterResult run() {
       customRefusers.clear();
-      Map<String, PodInfo> allowed = allowedVictims();
+      Map<String, PodInfo> allowed;
+      try (RuleRefusals.Reasons reasons = ruleRefusals.collect()) {
+        allowed = allowedVictims();
+        ruleReasons = reasons.list();
+      }
       Optional<QueueSearch> ofQueue = attempt.searchOfQueue();
       if (ofQueue.isPresent()) {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
@@ -288,7 +296,8 @@ final class GangPreemption {
       awaitedEvents.awaitOwnRules(handle, attempt.rules, members);
       Set<String> waitsFor = new TreeSet<>(attempt.rules.refusedBy());
       waitsFor.addAll(customRefusers);
-      return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", waitsFor);
+      String ofRules = ruleReasons.isEmpty() ? "" : ": " + String.join("; ", ruleReasons);
+      return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor" + ofRules, waitsFor);
     }
 
     private Map<String, PodInfo> allowedVictims() {

@@ -23,10 +23,12 @@ import io.berth.preemption.internal.Candidate;
 import io.berth.preemption.internal.PreemptionObserver;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.UnreleasedPods;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +52,7 @@ public final class PreemptionEvaluator {
   private final Supplier<QueueRules> queueRules;
   private final RejectionKinds rejectionKinds;
   private final AwaitedEvents awaitedEvents;
+  private final ProtectionEnds protectionEnds;
   private final RoomPrecedence precedence;
   private final String plugin;
   private final PossibleVictims possibleVictims;
@@ -84,6 +87,7 @@ public final class PreemptionEvaluator {
     this.queueRules = services.queueRules;
     this.rejectionKinds = services.rejectionKinds;
     this.awaitedEvents = services.awaitedEvents;
+    this.protectionEnds = services.protectionEnds;
     this.precedence = services.precedence;
     plugin = builder.plugin;
     possibleVictims = builder.possibleVictims;
@@ -145,7 +149,10 @@ public final class PreemptionEvaluator {
     EvictionCause cause = EvictionCause.ofPreemptor(latest);
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
     var attempt = new Attempt(handle, queueRules, rejectionKinds, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
+    Instant now = handle.timers().now();
     if (preemptors.eligible(state, attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
+      // The victim rules report their ends themselves, but VictimExtensions may have refused too.
+      Optional.ofNullable(not.until()).ifPresent(end -> protectionEnds.retryAfterRule(end, now, latest, handle));
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }

@@ -166,7 +166,7 @@ final class FakeRunner implements PluginsRunner {
     for (VictimExtensions plugin : of(VictimExtensions.class)) {
       PreemptionEligibility eligibility = plugin.podEligibleToPreempt(pod, nodeName);
       if (eligibility instanceof PreemptionEligibility.NotEligible not) {
-        return not.plugin() == null ? new PreemptionEligibility.NotEligible(not.reason(), plugin.name()) : not;
+        return not.plugin() == null ? new PreemptionEligibility.NotEligible(not.reason(), plugin.name(), not.until()) : not;
       }
     }
     return PreemptionEligibility.ELIGIBLE;

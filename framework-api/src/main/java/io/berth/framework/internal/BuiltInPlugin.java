@@ -11,4 +11,9 @@ public interface BuiltInPlugin {
   static boolean isCustom(Plugin plugin) {
     return !(plugin instanceof BuiltInPlugin);
   }
+
+  /** Returns whether the plugin's eviction rules are a user's. */
+  default boolean hasCustomRules() {
+    return false;
+  }
 }

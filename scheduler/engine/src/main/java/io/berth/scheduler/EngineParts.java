@@ -127,6 +127,9 @@ record EngineParts(
       if (!services.awaitedEvents.isEmpty() && !pods.needsRoom(pod)) {
         services.awaitedEvents.remove(pod.uid());
       }
+      if (services.protectionEnds.hasRetries() && !pods.needsRoom(pod)) {
+        services.protectionEnds.cancelRetry(pod.key());
+      }
       room.podChanged(pod);
       services.refusals.podChanged(pod);
     });

@@ -217,7 +217,12 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   public void activate(Collection<PodInfo> pods) {
     guard.checkThread("PodActivator.activate");
     List<PodInfo> copy = List.copyOf(pods);
-    changeQueue(target -> target.activate(copy));
+    changeQueue(target -> {
+      if (parts.services().rejectionKinds.isCustom(pluginName)) {
+        parts.services().awaitedEvents.noteActivation(copy);
+      }
+      target.activate(copy);
+    });
   }
 
   @Override

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -27,6 +29,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.opsche.snapshot.internal.StandIns;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.room.AwayNodes;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -75,7 +78,8 @@ public final class TemporaryRefusals {
       return false;
     }
     if (!(new Validator(handle, reader).validate(plan, Goal.SUBMITTED, Cancellation.NEVER) instanceof Verdict.Rejected rejected)) {
-      return false; // a victim rule has refused the replacements, or reportOnly is set
+      // A victim rule has refused the replacements, or reportOnly is set.
+      return !args.limits().reportOnly() && !isAnyProtectedForGood(plan, winnersWithReplacements(plan), snapshot);
     }
     List<SnapshotPod> victims = plan.victims().stream().map(Step::pod).toList();
     if (victims.stream().anyMatch(pod -> isPinnedForGood(pod, snapshot))) {
@@ -87,7 +91,8 @@ public final class TemporaryRefusals {
       // Without a pin, the plan moves two members of an ordered set.
       case PlanChecks.MOVABLE_VICTIMS -> victims.stream().anyMatch(pod -> pod.pin() != null);
       case PlanChecks.BUDGETS -> budgetsCanAllow(victims, snapshot);
-      case PlanChecks.VICTIM_RULES -> plan.evictions().stream().anyMatch(step -> isProtectedForNow(step.pod(), plan, snapshot));
+      case PlanChecks.VICTIM_RULES -> plan.evictions().stream().anyMatch(step -> isProtectedForNow(step.pod(), plan, snapshot))
+          || isRefusedForNow(plan, snapshot);
       case PlanChecks.ORDER -> true;
       case PlanChecks.FILTER -> plan.arrivals().stream().allMatch(step -> needsOnlyDepartures(step, rejected));
       default -> false;
@@ -111,6 +116,38 @@ public final class TemporaryRefusals {
     List<Instant> ends = protectionEnds.collectDuring(() -> plan.placements()
         .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
     return !ends.isEmpty();
+  }
+
+  /** Returns whether a rule has named the end of a refusal, and no victim stays protected from all of the plan's pending pods. */
+  private boolean isRefusedForNow(Plan plan, PlanSnapshot snapshot) {
+    List<PodInfo> winners = plan.placements().stream().map(step -> step.pod().info()).toList();
+    boolean hasEnd = plan.victims().stream().anyMatch(victim -> winners.stream().anyMatch(winner -> {
+      VictimRules rules = rulesFor(victim, winner);
+      return hasEnd(rules.mayPreempt()) || hasEnd(rules.mayEvict(victim.pod().info(), nodeOf(victim, snapshot)));
+    }));
+    return hasEnd && !isAnyProtectedForGood(plan, winners, snapshot);
+  }
+
+  private List<PodInfo> winnersWithReplacements(Plan plan) {
+    return plan.arrivals().stream().map(step -> step.isMove() ? StandIns.of(step.pod().replacement(), handle) : step.pod().info()).toList();
+  }
+
+  private boolean isAnyProtectedForGood(Plan plan, List<PodInfo> winners, PlanSnapshot snapshot) {
+    return plan.victims().stream().anyMatch(victim -> winners.stream()
+        .map(winner -> rulesFor(victim, winner).mayEvict(victim.pod().info(), nodeOf(victim, snapshot)))
+        .allMatch(answer -> answer instanceof PreemptionEligibility.NotEligible && !hasEnd(answer)));
+  }
+
+  private VictimRules rulesFor(Step victim, PodInfo winner) {
+    return handle.room().victimRules(victim.isMove() ? EvictionCause.PLAN_MOVE : EvictionCause.PLAN_EVICTION, winner);
+  }
+
+  private static NodeInfo nodeOf(Step victim, PlanSnapshot snapshot) {
+    return requireNonNull(snapshot.node(victim.from())).info();
+  }
+
+  private static boolean hasEnd(PreemptionEligibility answer) {
+    return answer instanceof PreemptionEligibility.NotEligible not && not.until() != null;
   }
 
   private static boolean lacksOnlyReadyTargets(Plan plan, PlanSnapshot snapshot) {

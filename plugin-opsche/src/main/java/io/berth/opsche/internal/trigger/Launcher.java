@@ -18,6 +18,7 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.AwaitedEvents;
@@ -43,8 +44,8 @@ final class Launcher {
   private static final int REMEMBERED_STATES = 1024;
   private static final int MAX_DOUBLINGS = 6;
   private static final int PERSISTENT_FAILURES = 3;
-  /** A longer protection sets no timer; the periodic retry of the pod finds its end in time. */
-  private static final Duration FORESIGHT = Duration.ofDays(1);
+  /** The longest time for which a custom plugin's refusal is taken to last, as in the pool of unschedulable pods. */
+  private static final Duration REFUSAL_LIFETIME = Duration.ofMinutes(5);
   private static final Duration SOON = Duration.ofMinutes(5);
   /** On a busy cluster some protection is always about to end. */
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
@@ -66,6 +67,9 @@ final class Launcher {
   private final RateWait rateWait;
   private final Set<Long> solved = new LinkedHashSet<>();
   private final Alarm protectionEnd;
+  /** Apart from {@link #protectionEnd}, since no simulation should wait for a refusal that may never end. */
+  private final Alarm refusalsOutdated;
+  private final RuleReasons ruleReasons = new RuleReasons();
   private final Alarm afterFailure;
   private Instant nextRetry = Instant.MIN;
   private boolean reading;
@@ -73,7 +77,7 @@ final class Launcher {
   private boolean metHeldRoom;
   /** The custom plugins that have stood in the way of a run, since the solved states were last forgotten. */
   private final Set<String> customRefusers = new TreeSet<>();
-  /** True if one of them has had an event during the present run, which may have read its data before. */
+  /** True if one of them has had an event, or its refusal has ended, during the present run, which may have read its data before. */
   private boolean isRunOutdated;
   private int failures;
   private long resumeAt;
@@ -96,6 +100,7 @@ final class Launcher {
     refusals = new PlanRefusals(handle, services.refusals, services.queueRules, services.deviceRules);
     this.resumeAt = timers.nanoTime();
     protectionEnd = new Alarm(handle, this::protectionEnded);
+    refusalsOutdated = new Alarm(handle, () -> retryFrom(timers.now()));
     services.loopFailures.register(LOOP);
     afterFailure = new Alarm(handle, () -> {
       if (handle.planning().isRunning() && isUnsolved(snapshot())) {
@@ -103,13 +108,15 @@ final class Launcher {
       }
     });
     services.protectionEnds.onProtection(until -> {
-      if ((reading || enforcer.state() != PlanState.IDLE) && until.isBefore(timers.now().plus(FORESIGHT))) {
+      if (isPlanning() && until.isBefore(timers.now().plus(ProtectionEnds.FORESIGHT))) {
         retryFrom(until);
       }
     });
-    services.rejectionKinds.onCustomRefusal(plugin -> {
-      if ((reading || enforcer.state() != PlanState.IDLE) && customRefusers.add(plugin)) {
-        awaitCustomEvents();
+    services.rejectionKinds.onCustomRefusal(this::refusedBy);
+    services.ruleRefusals.addListener(refused -> {
+      if (refused.isForPlan() && isPlanning()) {
+        refusedBy(refused.plugin());
+        ruleReasons.add(refused);
       }
     });
     services.awaitedEvents.onHelpfulEvent(() -> {
@@ -125,6 +132,17 @@ final class Launcher {
         retryFrom(timers.now());
       }
     });
+  }
+
+  private boolean isPlanning() {
+    return reading || enforcer.state() != PlanState.IDLE;
+  }
+
+  private void refusedBy(String plugin) {
+    if (isPlanning() && customRefusers.add(plugin)) {
+      awaitCustomEvents();
+      refusalsOutdated.ringBy(timers.now().plus(REFUSAL_LIFETIME));
+    }
   }
 
   private void awaitCustomEvents() {
@@ -149,7 +167,9 @@ final class Launcher {
   private void protectionEnded() {
     solved.clear();
     metHeldRoom = false;
+    isRunOutdated |= enforcer.state() != PlanState.IDLE && !customRefusers.isEmpty();
     customRefusers.clear();
+    refusalsOutdated.cancel();
     nextRetry = timers.now().plus(RETRY_PAUSE);
     List<PodInfo> pending = handle.planning().isRunning() ? reader.pending() : List.of();
     pending.forEach(queueRules.get()::startOver);
@@ -192,6 +212,9 @@ final class Launcher {
     List<PodInfo> pending = reader.pending();
     Set<Object> waiting = pending.stream().filter(this::mustWait).map(this::jobOf).collect(Collectors.toSet());
     List<PodInfo> due = pending.stream().filter(pod -> !waiting.contains(jobOf(pod))).toList();
+    if (enforcer.state() == PlanState.IDLE) {
+      ruleReasons.clear();
+    }
     reading = true;
     try {
       return loopFailures.call(LOOP, () -> reader.take(timers.now(), due), this::retryAfterFailure);
@@ -242,6 +265,12 @@ final class Launcher {
         refusals.noPlanIn(snapshot, moveLimit);
       } else if (event.state() == PlanState.EVICTING || event.state() == PlanState.DISCARDED) {
         refusals.waitsIn(snapshot);
+      }
+      if (event.state() == PlanState.EVICTING) {
+        ruleReasons.clear(); // the jobs that the plan leaves out get the reasons of the next run
+      }
+      if (event.state() == PlanState.NO_PLAN || event.state() == PlanState.DISCARDED || event.state() == PlanState.EVICTING) {
+        refusals.noteRules(snapshot, ruleReasons);
       }
       progress.changed(event);
     });

@@ -76,6 +76,15 @@ final class PlanRefusals {
     });
   }
 
+  /** Has the messages of a run's jobs give the reasons of the rules that have stood in their way. */
+  void noteRules(PlanSnapshot snapshot, RuleReasons reasons) {
+    Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
+      List<String> ofJob = reasons.isEmpty() ? List.of()
+          : reasons.of(job, suitableNodes(snapshot, job.get(0), queueRules.get().nodePoolOf(job.get(0).info())));
+      job.forEach(member -> refusals.noteRules(member.info(), Remedy.PLAN, ofJob));
+    });
+  }
+
   /** Returns the pods without which the job cannot start. */
   private List<SnapshotPod> coreOf(List<SnapshotPod> job) {
     Set<String> missing = Stream.ofNullable(handle.podGroups().of(job.get(0).info())).flatMap(gang -> gang.missingCore().stream())

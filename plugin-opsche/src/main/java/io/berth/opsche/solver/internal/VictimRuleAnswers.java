@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * call for each pair of pending and running pod. Each further rejection tightens them: first they protect the victims on a pending
  * pod's own node, then those on all nodes.
  */
-final class VictimRuleAnswers {
+public final class VictimRuleAnswers {
   /** The pairs read in one round for pods that were not rejected themselves. */
   private static final int MAX_PAIRS = 200_000;
 
@@ -41,8 +41,7 @@ final class VictimRuleAnswers {
     rejected.stream().filter(byPod::containsKey).forEach(everywhere::add);
     Map<List<Object>, Refusal> bySimilarity = new HashMap<>();
     for (SnapshotPod pod : snapshot.pending()) {
-      PodInfo info = pod.info();
-      List<Object> similar = List.of(info.namespace(), String.valueOf(ControllerRef.keyOf(info)), info.labels(), info.priority());
+      List<Object> similar = similarityOf(pod.info());
       if (rejected.contains(pod.uid())) {
         byPod.put(pod.uid(), validator.refusalFor(pod, snapshot));
       } else if (!byPod.containsKey(pod.uid()) && (bySimilarity.containsKey(similar) || isAffordable(bySimilarity.size(), snapshot))) {
@@ -53,6 +52,11 @@ final class VictimRuleAnswers {
       everywhere.addAll(byPod.keySet());
     }
     return news;
+  }
+
+  /** Returns a key that is equal for the pending pods of which only one is put to the rules. */
+  public static List<Object> similarityOf(PodInfo pod) {
+    return List.of(pod.namespace(), String.valueOf(ControllerRef.keyOf(pod)), pod.labels(), pod.priority());
   }
 
   private static boolean isAffordable(long rows, PlanSnapshot snapshot) {

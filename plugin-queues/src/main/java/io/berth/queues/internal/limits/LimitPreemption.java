@@ -34,12 +34,15 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
+import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,6 +69,8 @@ public final class LimitPreemption implements QueueListener {
   private final ShortcutCheck shortcutCheck;
   private final RejectionKinds rejectionKinds;
   private final AwaitedEvents awaitedEvents;
+  private final RuleRefusals ruleRefusals;
+  private final Refusals refusals;
   private final RoomControl room;
   private final Remedies remedies;
   private final Batch newlyBlocked;
@@ -75,13 +80,18 @@ public final class LimitPreemption implements QueueListener {
   private final Set<String> waiting = new LinkedHashSet<>();
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
-  /** The shapes of the jobs whose search has failed since the last change, each with its wait for cheaper victims if it has one. */
-  private final Map<Object, Optional<Refusal>> refused = new HashMap<>();
+  /** By shape, the jobs whose search has failed since the last change. */
+  private final Map<Object, FailedSearch> refused = new HashMap<>();
+  /** The keys of the waiting pods whose messages give the reason of a user's rule. */
+  private final Set<String> refusedByRules = new LinkedHashSet<>();
   /** The answers of {@link #oneNodeForEachDemand} in the running task, which replicas share. */
   private final Map<Object, Collection<String>> nodesOfTask = new HashMap<>();
   /** True if a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
+
+  /** The result of a search that has evicted nothing, with the job's wait for cheaper victims if it has one. */
+  private record FailedSearch(Optional<Refusal> delay, List<String> ruleReasons) {}
 
   LimitPreemption(Handle handle, SchedulerServices services, SchedulerQueues queues, Remedies remedies) {
     this.queues = queues;
@@ -89,6 +99,8 @@ public final class LimitPreemption implements QueueListener {
     this.shortcutCheck = services.shortcutCheck;
     this.rejectionKinds = services.rejectionKinds;
     this.awaitedEvents = services.awaitedEvents;
+    this.ruleRefusals = services.ruleRefusals;
+    this.refusals = services.refusals;
     this.room = services.room;
     this.remedies = remedies;
     newlyBlocked = new Batch(handle, Duration.ZERO, this::serve);
@@ -112,11 +124,30 @@ public final class LimitPreemption implements QueueListener {
       ticker.request();
     }
     isPassUnfinished = false;
+    dropReasonsWithoutVictims();
     if (!handle.planning().isRunning()) {
       changed();
     } else if (highest.entrySet().stream().anyMatch(queue -> queues.placed().hasBelow(queue.getKey(), queue.getValue()))) {
       highest.clear();
       serve(waiting);
+    }
+  }
+
+  /** Such a pod has no further search, which would replace its reasons. */
+  private void dropReasonsWithoutVictims() {
+    refusedByRules.retainAll(waiting);
+    refusedByRules.stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).filter(pod -> !hasVictims(pod)).toList()
+        .forEach(pod -> noteRules(List.of(pod), List.of()));
+  }
+
+  private void noteRules(List<PodInfo> job, List<String> reasons) {
+    for (PodInfo pod : job) {
+      refusals.noteRules(pod, Remedy.PREEMPTION, reasons);
+      if (reasons.isEmpty()) {
+        refusedByRules.remove(pod.key());
+      } else {
+        refusedByRules.add(pod.key());
+      }
     }
   }
 
@@ -207,11 +238,13 @@ public final class LimitPreemption implements QueueListener {
 
   /** A job whose search fails stays blocked, with the limit as its reason. */
   private void serveAlone(PodInfo pod, StepBudget steps) {
-    LoopFailures.runForJob("the preemption at a limit", pod, () -> serve(pod, steps));
+    try (RuleRefusals.Reasons reasons = ruleRefusals.collect()) {
+      LoopFailures.runForJob("the preemption at a limit", pod, () -> serve(pod, steps, reasons));
+    }
   }
 
   /** A gang searches once for its whole core, as the member with the lowest priority. */
-  private void serve(PodInfo pod, StepBudget steps) {
+  private void serve(PodInfo pod, StepBudget steps, RuleRefusals.Reasons reasons) {
     remedies.fitAlternatives(pod);
     WaitingJob job = WaitingJob.of(pod, handle);
     if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
@@ -222,8 +255,9 @@ public final class LimitPreemption implements QueueListener {
     Object shape =
         List.of(queues.pending().shapeOf(pod), remedies.nodeWaits().mayWait(pod), CheaperVictims.of(pod, queues, handle).isPresent());
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    Optional<Refusal> ofEqualJob = refused.get(shape);
-    if (ofEqualJob != null && ofEqualJob.isEmpty()) {
+    FailedSearch ofEqualJob = refused.get(shape);
+    if (ofEqualJob != null && ofEqualJob.delay.isEmpty()) {
+      noteRules(job.pods(), ofEqualJob.ruleReasons);
       shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
       return;
     }
@@ -231,19 +265,26 @@ public final class LimitPreemption implements QueueListener {
       var refusers = new RefusingPlugins(handle, rejectionKinds, awaitedEvents);
       refusers.addRules(rules);
       refusers.retryAtTheirEvents(job.pods());
+      if (!reasons.list().isEmpty()) { // while a reclaim comes first, the last reasons stay
+        noteRules(job.pods(), reasons.list());
+      }
       return;
     }
     remedies.searchBegins(pod);
-    if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.orElseThrow())) {
+    if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.delay.orElseThrow())) {
       shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
-      remedies.waitAtLimit(pod, ofEqualJob.orElseThrow());
+      noteRules(job.pods(), ofEqualJob.ruleReasons);
+      remedies.waitAtLimit(pod, ofEqualJob.delay.orElseThrow());
       return;
     }
     String message = "Preempted by " + job.name() + " at a limit of queue " + queue;
     List<Refusal> objections = new ArrayList<>();
-    if (!search(job, pod, steps, found -> open(found, pod, message, steps), objections::add)) {
+    boolean hasOpened = search(job, pod, steps, found -> open(found, pod, message, steps), objections::add);
+    List<String> ruleReasons = hasOpened || !objections.isEmpty() ? List.of() : reasons.list();
+    noteRules(job.pods(), ruleReasons);
+    if (!hasOpened) {
       Optional<Refusal> wait = objections.stream().filter(PreemptionRefusals::awaitsCheaperVictims).findFirst();
-      refused.put(shape, wait);
+      refused.put(shape, new FailedSearch(wait, ruleReasons));
       wait.ifPresent(each -> remedies.waitAtLimit(pod, each));
     }
   }

@@ -35,7 +35,6 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
@@ -95,7 +94,6 @@ public final class Remedies implements QueueListener {
 
   /** The answer of the running cycle. Several plugins may preempt in it, and each of them asks. */
   private final Map<String, PreemptionEligibility> answersOfCycle = new HashMap<>();
-  private final Map<String, Alarm> alarms = new HashMap<>();
   private @Nullable Reclaiming reclaiming;
   private @Nullable Reclaimers reclaimers;
   private @Nullable DisruptionBudgets budgets;
@@ -143,6 +141,10 @@ public final class Remedies implements QueueListener {
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
     services.engine.beforeEachCycle(answersOfCycle::clear);
     queues.ended().onRelease(this::checkAllAgain);
+    protectionEnds.beforeRetry(pod -> {
+      searchBegins(pod);
+      startOver(pod);
+    });
   }
 
   public void reclaimWith(Reclaiming rounds, Reclaimers waiting) {
@@ -362,7 +364,7 @@ public final class Remedies implements QueueListener {
       refusals.record(pod, Remedy.PREEMPTION_CHECK, objection);
       if (PreemptionRefusals.awaitsCheaperVictims(objection)) {
         nodeWaits.charge(membersOfJob(pod), objection);
-        startOverAt(requireNonNull(objection.until()), pod);
+        protectionEnds.retryAt(requireNonNull(objection.until()), pod, handle);
       }
     }
     if (isFirstAnswer || objection == null) {
@@ -488,16 +490,7 @@ public final class Remedies implements QueueListener {
       membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
     }
     protectionEnds.reportProtection(time);
-    startOverAt(time, pod);
-  }
-
-  private void startOverAt(Instant time, PodInfo pod) {
-    alarms.computeIfAbsent(pod.key(), key -> new Alarm(handle, () -> {
-      alarms.remove(key);
-      searchBegins(pod);
-      startOver(pod);
-      handle.activate(pod);
-    })).ringBy(time);
+    protectionEnds.retryAt(time, pod, handle);
   }
 
   void startOver(PodInfo pod) {
@@ -548,7 +541,7 @@ public final class Remedies implements QueueListener {
     if (counted == null || pod == null || (counted.placed() && !pod.resizeDeferred())) {
       uncleared.remove(key);
       cleared.remove(key);
-      Optional.ofNullable(alarms.remove(key)).ifPresent(Alarm::cancel);
+      protectionEnds.cancelRetry(key);
     }
   }
 }

@@ -323,6 +323,7 @@ public final class Backlog implements Remedies.Reclaiming {
         byUid.remove(entry.pod.uid());
         standing.forget(entry.pod);
         refusals.withdraw(entry.pod, Remedy.RECLAIM);
+        refusals.noteRules(entry.pod, Remedy.RECLAIM, List.of());
       } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
         unserved.add(entry);
       }

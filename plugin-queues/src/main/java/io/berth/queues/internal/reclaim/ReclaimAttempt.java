@@ -33,12 +33,14 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.ports.ServerPacking;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
+import io.berth.services.internal.waiting.Remedy;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Collections;
@@ -76,6 +78,8 @@ final class ReclaimAttempt {
   private final Lifted lifted;
   private final StepBudget steps;
   private final RefusingPlugins refusers;
+  /** The reasons with which users' rules have refused the attempt. */
+  private List<String> ruleReasons = List.of();
 
   /**
    * The rules that an attempt ignores.
@@ -137,7 +141,12 @@ final class ReclaimAttempt {
   }
 
   Outcome run() {
-    Outcome outcome = searchAllOffers();
+    Outcome outcome;
+    try (RuleRefusals.Reasons reasons = shared.services.ruleRefusals.collect()) {
+      outcome = searchAllOffers();
+      ruleReasons = outcome instanceof Refused ? reasons.list() : List.of();
+    }
+    noteRulesFor(job);
     if (outcome instanceof Refused refused && refused.alone.isNeeded()) {
       LOG.debug("pod {} reclaims nothing: {}", job.head().key(), refused.alone.clause());
     }
@@ -150,6 +159,13 @@ final class ReclaimAttempt {
   /** Has this attempt's job, or an equal one, retried at the events of the plugins that have refused. */
   void retryAtEventsOfRefusers(AskingJob refused) {
     refusers.retryAtTheirEvents(refused.members());
+  }
+
+  /** Has the message of this attempt's job, or of an equal one, give the reasons of the rules that have refused. */
+  void noteRulesFor(AskingJob asking) {
+    if (lifted.equals(Lifted.NOTHING)) {
+      asking.members().forEach(member -> shared.services.refusals.noteRules(member, Remedy.RECLAIM, ruleReasons));
+    }
   }
 
   Outcome searchAllOffers() {

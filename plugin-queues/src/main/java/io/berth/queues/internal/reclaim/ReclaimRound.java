@@ -203,6 +203,7 @@ final class ReclaimRound {
       services.shortcutCheck.expectSame("that an equal pod's reclaim is refused", true,
           () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
       known.attempt.retryAtEventsOfRefusers(job);
+      known.attempt.noteRulesFor(job);
       return known.outcome;
     }
     ReclaimAttempt.Outcome outcome = attempt.run();

@@ -15,6 +15,7 @@ import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.ports.ShareRules;
@@ -64,6 +65,7 @@ public final class SchedulerServices {
   public final UndecidedNodes undecidedNodes = new UndecidedNodes();
   public final AwaitedEvents awaitedEvents = new AwaitedEvents();
   public final ProtectionEnds protectionEnds = new ProtectionEnds();
+  public final RuleRefusals ruleRefusals = new RuleRefusals();
   public final PendingPluginTimers pendingTimers = new PendingPluginTimers();
   public final PlanPremises planPremises = new PlanPremises();
   public final ClusterFacts clusterFacts = new ClusterFacts();
@@ -86,8 +88,8 @@ public final class SchedulerServices {
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterFacts, rules,
-        queueRules, ages, engine, deviceRules);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, ruleRefusals, searchFailures,
+        clusterFacts, rules, queueRules, ages, engine, deviceRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;

@@ -28,6 +28,7 @@ final class BlockReporter implements BlockedPods.Reporter {
     this.statuses = statuses;
     this.waits = waits;
     context.refusals().addListener((pod, refusal) -> context.holds().reasonChanged(pod.uid()));
+    context.refusals().onRuleReasons(pod -> context.holds().reasonChanged(pod.uid()));
   }
 
   @Override

@@ -82,6 +82,7 @@ final class WaitReporter {
     this.refusals = context.refusals();
     refusals.onWaitEnded(this::forget);
     refusals.addListener((pod, refusal) -> publishLater(pod));
+    refusals.onRuleReasons(this::publishLater);
   }
 
   /** Reports a failed cycle, and returns the message that the pod shows now. */

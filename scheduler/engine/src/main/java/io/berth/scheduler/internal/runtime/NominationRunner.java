@@ -110,7 +110,7 @@ public final class NominationRunner {
         eligibility = PreemptionEligibility.notEligible("plugin " + plugin.name() + " failed: " + PluginFailure.of(plugin.name(), e).message());
       }
       if (eligibility instanceof PreemptionEligibility.NotEligible not) {
-        return not.plugin() == null ? new PreemptionEligibility.NotEligible(not.reason(), plugin.name()) : not;
+        return not.plugin() == null ? new PreemptionEligibility.NotEligible(not.reason(), plugin.name(), not.until()) : not;
       }
     }
     return PreemptionEligibility.ELIGIBLE;

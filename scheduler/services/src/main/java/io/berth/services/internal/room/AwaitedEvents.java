@@ -53,6 +53,13 @@ public final class AwaitedEvents {
     listeners.forEach(Runnable::run);
   }
 
+  /** Must be called when a custom plugin activates pods, which counts as such an event. */
+  public void noteActivation(List<PodInfo> pods) {
+    if (pods.stream().anyMatch(pod -> uidsByPlugin.values().stream().anyMatch(uids -> uids.contains(pod.uid())))) {
+      noteHelpfulEvent();
+    }
+  }
+
   /** Must be called when the pod is retried for such an event, or no longer waits. */
   public void remove(String uid) {
     uidsByPlugin.values().removeIf(uids -> uids.remove(uid) && uids.isEmpty());

@@ -16,6 +16,7 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.room.OpenReservation.Slot;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +53,8 @@ final class PluginRules implements VictimRules {
   private final ShortcutCheck check;
   private final Set<String> refusedBy = new TreeSet<>();
   private boolean hasCallerRefused;
+  /** The time for which the rules are asked. */
+  private final Instant now;
 
   private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
 
@@ -63,6 +66,7 @@ final class PluginRules implements VictimRules {
     this.caller = caller;
     this.cause = cause;
     this.preemptor = preemptor;
+    this.now = room.handle().timers().now();
     this.probed = plugins.stream().filter(BuiltInPlugin::isCustom).toList();
     this.probedGroups = new Groups(room.handle(), probed);
     this.groups = new Groups(room.handle(), plugins);
@@ -82,9 +86,10 @@ final class PluginRules implements VictimRules {
     List<PreemptionExtensions> plugins = room.pluginsOf(pod);
     List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
     for (PreemptionExtensions plugin : plugins) {
-      if (refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
-          failure -> List.of(refusal(failure))))) {
-        room.parts().rejectionKinds().noteRefusal(plugin.name());
+      if (BuiltInPlugin.isCustom(plugin)) {
+        refusals.addAll(customRefusalsToMove(room, plugin, pod, node));
+      } else {
+        refusals.addAll(askToMove(plugin, pod, node));
       }
     }
     var groups = new Groups(room.handle(), plugins);
@@ -97,6 +102,29 @@ final class PluginRules implements VictimRules {
       refusals.add(braked);
     }
     return refusals;
+  }
+
+  private static List<PreemptionEligibility.NotEligible> askToMove(PreemptionExtensions plugin, PodInfo pod, NodeInfo node) {
+    return PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node), failure -> List.of(refusal(failure)));
+  }
+
+  private static List<PreemptionEligibility.NotEligible> customRefusalsToMove(RoomTracker room, PreemptionExtensions plugin, PodInfo pod,
+      NodeInfo node) {
+    Instant now = room.handle().timers().now();
+    List<PreemptionEligibility.NotEligible> refusals = askToMove(plugin, pod, node).stream().map(each -> asOf(now, each)).toList();
+    for (PreemptionEligibility.NotEligible refusal : refusals) {
+      room.parts().rejectionKinds().noteRefusal(plugin.name());
+      room.parts().ruleRefusals().report(new RuleRefusals.Refused(plugin.name(), refusal.reason(), true, null, node.name()));
+      Optional.ofNullable(refusal.until()).ifPresent(room.parts().protectionEnds()::reportProtection);
+    }
+    return refusals;
+  }
+
+  /** Drops an end that no wait reaches. A retry at an end that has passed would only get the same answer, again and again. */
+  private static PreemptionEligibility.NotEligible asOf(Instant now, PreemptionEligibility.NotEligible refusal) {
+    Instant end = refusal.until();
+    return end == null || (end.isAfter(now) && end.isBefore(Instant.MAX)) ? refusal
+        : new PreemptionEligibility.NotEligible(refusal.reason(), refusal.plugin());
   }
 
   /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
@@ -117,7 +145,7 @@ final class PluginRules implements VictimRules {
 
   private VictimEligibility victimsOf(PreemptionExtensions plugin, Instant horizon) {
     VictimEligibility rule = requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null");
-    return (rule instanceof MinRuntimeRule timed ? timed.lookingAheadTo(horizon) : rule).forCause(cause);
+    return (rule instanceof MinRuntimeRule timed ? timed.lookingAheadTo(horizon) : rule).forCause(cause).atTime(now);
   }
 
   private PreemptionEligibility.NotEligible failed(PluginExceptions.Failure failure) {
@@ -140,7 +168,7 @@ final class PluginRules implements VictimRules {
     for (PreemptionExtensions plugin : plugins) {
       PreemptionEligibility answer = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> askForPreemptor(plugin), this::failed);
       if (answer instanceof PreemptionEligibility.NotEligible not) {
-        return noted(plugin, not);
+        return noted(plugin, reported(plugin, not, ""));
       }
     }
     if (probeRank(preemptor) instanceof PreemptionEligibility.NotEligible not) {
@@ -180,7 +208,7 @@ final class PluginRules implements VictimRules {
   public PreemptionEligibility mayEvict(PodInfo victim, NodeInfo node) {
     for (Rule rule : rules) {
       if (ask(rule, victim, node) instanceof PreemptionEligibility.NotEligible not) {
-        return noted(rule.plugin, not);
+        return noted(rule.plugin, reported(rule.plugin, not, node.name()));
       }
     }
     if (!probed.isEmpty() && probeGroupAndRank(victim) instanceof PreemptionEligibility.NotEligible not) {
@@ -233,6 +261,22 @@ final class PluginRules implements VictimRules {
       }
     }
     return PreemptionEligibility.ELIGIBLE;
+  }
+
+  /** Passes on the reason and the end that a user's rule has given. Berth's own rules explain their refusals and report their ends. */
+  private PreemptionEligibility.NotEligible reported(PreemptionExtensions plugin, PreemptionEligibility.NotEligible answer, String node) {
+    if (plugin instanceof BuiltInPlugin builtIn && !builtIn.hasCustomRules()) {
+      return answer;
+    }
+    PreemptionEligibility.NotEligible refusal = asOf(now, answer);
+    room.parts().ruleRefusals().report(new RuleRefusals.Refused(plugin.name(), refusal.reason(), cause.isPlan(), preemptor, node));
+    Instant end = refusal.until();
+    if (end != null && cause.isPlan()) {
+      room.parts().protectionEnds().reportProtection(end);
+    } else if (end != null) {
+      room.parts().protectionEnds().retryAfterRule(end, now, preemptor, room.handle());
+    }
+    return refusal;
   }
 
   private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {

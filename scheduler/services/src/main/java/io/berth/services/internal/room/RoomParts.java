@@ -7,6 +7,7 @@ import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.ports.RuleRefusals;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.state.StoredState;
@@ -20,6 +21,7 @@ public record RoomParts(
     RejectionKinds rejectionKinds,
     CustomLimits customLimits,
     ProtectionEnds protectionEnds,
+    RuleRefusals ruleRefusals,
     SearchFailures searchFailures,
     ClusterFacts clusterFacts,
     Supplier<SchedulingRules> rules,

@@ -41,6 +41,7 @@ public final class Refusals {
   private final Set<String> foldingProfiles = new HashSet<>();
   private final Map<String, WaitMessage> blockMessages = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
+  private final List<Consumer<PodInfo>> ruleListeners = new ArrayList<>();
   private Consumer<String> onWaitEnded = uid -> {};
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
   private BiFunction<PodInfo, Refusal, Refusal> latestFigures = (pod, answer) -> answer;
@@ -95,7 +96,13 @@ public final class Refusals {
   private static final class Answers {
     final Map<Remedy, Refusal> last = new EnumMap<>(Remedy.class);
     final Set<Remedy> asked = EnumSet.noneOf(Remedy.class);
+    /** The reasons with which users' rules have refused evictions in each remedy's last search. */
+    final Map<Remedy, List<String>> ruleReasons = new EnumMap<>(Remedy.class);
     @Nullable UnaryOperator<Refusal> correction;
+
+    List<String> ruleReasonsOf(Remedy... remedies) {
+      return Stream.of(remedies).flatMap(remedy -> ruleReasons.getOrDefault(remedy, List.of()).stream()).distinct().toList();
+    }
   }
 
   /** Creates the record of an engine, which keeps answers only for the pods that pass this test. */
@@ -150,6 +157,11 @@ public final class Refusals {
 
   public void addListener(Listener listener) {
     listeners.add(listener);
+  }
+
+  /** Adds a listener for each pod that has got other {@linkplain #noteRules reasons of rules}. */
+  public void onRuleReasons(Consumer<PodInfo> listener) {
+    ruleListeners.add(listener);
   }
 
   /** Sets the engine's callback for the UID of a pod whose answers are dropped. */
@@ -212,6 +224,15 @@ public final class Refusals {
     }
   }
 
+  /** Replaces the reasons with which users' rules have refused the remedy's search. The message gives them whatever cause decides. */
+  public void noteRules(PodInfo pod, Remedy remedy, List<String> reasons) {
+    Answers known = byUid.get(pod.uid());
+    if (!reasons.equals(known == null ? List.of() : known.ruleReasons.getOrDefault(remedy, List.of())) && isWaiting.test(pod)) {
+      answersOf(pod).ruleReasons.put(remedy, reasons);
+      ruleListeners.forEach(listener -> listener.accept(pod));
+    }
+  }
+
   private List<PodInfo> recipients(PodInfo pod, Remedy remedy) {
     if (!isWaiting.test(pod)) {
       return List.of();
@@ -236,7 +257,7 @@ public final class Refusals {
     UnaryOperator<Refusal> correction = requireNonNullElse(answers.correction, survey::unchecked);
     Map<Remedy, Refusal> shown = new EnumMap<>(answers.last);
     shown.replaceAll((remedy, answer) -> correction.apply(latestFigures.apply(pod, answer)));
-    return WaitReason.of(shown).withRemark(survey.wastedRoom(pod));
+    return WaitReason.of(shown).withRemark(survey.wastedRoom(pod)).withRules(answers.ruleReasonsOf(Remedy.RECLAIM, Remedy.PLAN));
   }
 
   /** Returns the reason of a blocked pod. Its cycles are past, so of its answers only those count that say whether and when it can start. */
@@ -251,7 +272,9 @@ public final class Refusals {
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
     answers.put(Remedy.ADMISSION,
         ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), WaitText.of(blocked.message())));
-    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainBlock(blocked) : null);
+    Answers known = ofQueue == null ? null : byUid.get(blocked.pod().uid());
+    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainBlock(blocked) : null,
+        known == null ? List.of() : known.ruleReasonsOf(Remedy.RECLAIM, Remedy.PREEMPTION));
   }
 
   private @Nullable WaitText explainBlock(PodWait blocked) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entries the deciding one first
  * @param ofHold the plain words for the reason of a blocked pod's hold, if there are any
+ * @param ruleReasons the reasons with which users' rules have refused evictions for the pod
  */
-public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
+public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold, List<String> ruleReasons) {
   public static final WaitReason NONE = new WaitReason(List.of());
 
   private static final List<Remedy> WITH_CLAUSES = List.of(Remedy.RECLAIM, Remedy.BACKFILL, Remedy.PLAN);
@@ -44,10 +45,11 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
 
   public WaitReason {
     entries = List.copyOf(entries);
+    ruleReasons = List.copyOf(ruleReasons);
   }
 
   private WaitReason(List<Entry> entries) {
-    this(entries, null);
+    this(entries, null, List.of());
   }
 
   /** Orders the answers by kind, except that a protection comes last if the job's turn lets it start sooner. */
@@ -83,6 +85,19 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
     Refusal first = entries.get(0).refusal;
     Refusal longer = first.withText(first.text().withRemark(remark));
     return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList());
+  }
+
+  /** Returns the reason with the refusals of users' rules, unless the pod needs no further eviction or none could help it. */
+  WaitReason withRules(List<String> reasons) {
+    boolean areNeedless = reasons.isEmpty()
+        || entries.stream().map(entry -> entry.refusal.kind()).anyMatch(kind -> kind == RefusalKind.ROOM_COMING_FREE || kind.isHopeless());
+    return areNeedless ? this : new WaitReason(entries, ofHold, reasons);
+  }
+
+  /** Returns a sentence with those reasons of rules that a text lacks, or the empty string. */
+  private String rulesMissingIn(String text) {
+    List<String> missing = ruleReasons.stream().map(WaitReason::withoutFullStop).filter(reason -> !text.contains(reason)).toList();
+    return missing.isEmpty() ? "" : "A rule forbids evictions for the job: " + String.join("; ", missing) + ".";
   }
 
   public Optional<Refusal> deciding() {
@@ -129,11 +144,13 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
     String details = withClauses(ofCycle, endsWithClause);
     // Without queues or backfill, nothing finds the cause, and the planner's answer is all that is known.
     Refusal first = deciding().filter(cause -> cause.kind().isCause() || cause.kind() == RefusalKind.NO_PLAN).orElse(null);
+    String ofRules = rulesMissingIn(details);
     if (first == null) {
-      return details;
+      return ofRules.isEmpty() ? details : withoutFullStop(details) + ". " + ofRules;
     }
     boolean mayBeNeedless = lacksFirstAnswer && SHORTAGES.contains(first.kind());
-    return summary().withRemark(mayBeNeedless ? "The scheduler is still checking whether it can make room." : "").around(details);
+    return summary().withRemark(ofRules).withRemark(mayBeNeedless ? "The scheduler is still checking whether it can make room." : "")
+        .around(details);
   }
 
   private String withClauses(String ofCycle, boolean endsWithClause) {
@@ -183,7 +200,7 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
 
   /** Returns the text that comes before the reason of a blocked pod's hold. */
   public Optional<WaitText> introductionOfBlock() {
-    return beforeBlock().map(this::besideBound).or(() -> Optional.ofNullable(ofHold));
+    return beforeBlock().map(this::besideBound).or(() -> Optional.ofNullable(ofHold)).map(text -> text.withRemark(rulesMissingIn("")));
   }
 
   private WaitText besideBound(Refusal cause) {
