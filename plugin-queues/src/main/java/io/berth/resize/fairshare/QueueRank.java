@@ -4,7 +4,12 @@ import io.berth.resize.queues.QueueResource;
 import java.util.List;
 import java.util.Locale;
 
-/** A queue's sort key among its siblings. The first of eight steps that tells two queues apart decides. Immutable. */
+/**
+ * A queue's sort key among its siblings. The first of eight steps that tells two queues apart decides. Immutable.
+ *
+ * <p>A queue's <em>allocatable share</em> is the larger of its quota and its fair share, capped by its limit. Its <em>dominant share</em>
+ * is its highest ratio of use to allocatable share.
+ */
 public final class QueueRank {
   /** The dominant share for each unit used of a resource whose share is zero, as in KAI. */
   private static final double ZERO_SHARE_PENALTY = 1000;

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The division of one resource among siblings: first quotas, then for each priority the surplus by weight and the leftover units. */
+/**
+ * The division of one resource among siblings: first quotas, then for each priority the surplus by weight and the leftover units. Parts
+ * of the surplus are rounded down to whole units. The leftover units go to the largest rounded-off fraction, and then to the older queue.
+ */
 final class SiblingDivision {
   private static final Comparator<Part> LARGER_CUT_OFF =
       (a, b) -> b.cutOff.multiply(a.cutOffDivisor).compareTo(a.cutOff.multiply(b.cutOffDivisor));
