@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The hooks among the objects that {@code helm template} prints. An object that a cluster has stored exists, and counts as no hook. */
+/**
+ * The hooks among the objects that {@code helm template} prints. An object that a cluster has stored exists, and counts as no hook. Hooks
+ * for tests, rollbacks and deletions are left out, since {@code helm install} does not create them.
+ */
 public final class HelmHooks {
   private static final String HOOK = "helm.sh/hook";
   private static final Pattern UNUSED = Pattern.compile("test(-success|-failure)?|(pre|post)-(delete|rollback)");
