@@ -11,7 +11,7 @@ final class MySchedulerTest {
   @Test
   void podsAvoidANodeInMaintenance() {
     Scenario.withNodes(node("large").cpu("8").label("maintenance", ""), node("small").cpu("1"))
-        .using("Maintenance", handle -> new MyScheduler())
+        .using(new MyScheduler())
         .arrives(pod("web").cpu("1"))
         .arrives(pod("db").cpu("2"))
         .then(stage -> assertThat(stage.pod("web")).isOn("small"))

@@ -53,6 +53,9 @@ public final class FitAnswer {
   /**
    * Returns the reasons to distrust this answer in particular; empty if there are none. They are the {@link #staleReason}, and the lines of
    * {@link #notChecked} about what the check could not see or the question lacks, such as a forbidden kind. The wording may change.
+   *
+   * <p>Other doubts are a pod without a queue, a gang in a format that the profile does not read, a search for a gang that has given up, a
+   * plugin that holds a pod in PreEnqueue or answers later in PostFilter, and a running gang that has lost a member.
    */
   public List<String> doubts() {
     return doubts;

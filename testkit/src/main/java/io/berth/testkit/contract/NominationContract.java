@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /**
  * The contract of a plugin with {@link NominationExtensions}: what it holds for a nominated pod is released when the nomination ends, for
  * whichever reason. The pod is named {@code p}, and is nominated to the nodes {@code n0} and {@code n1}.
+ *
+ * <p>The kit finds a hold that keeps no pod out only if the plugin admits fewer than 16 pods on a node.
  */
 public abstract class NominationContract<P extends NominationExtensions> extends PluginContract<P> {
   private static final String OTHER_NODE = "n1";
