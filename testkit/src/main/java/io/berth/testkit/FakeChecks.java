@@ -151,7 +151,8 @@ final class FakeChecks {
   void pluginThrew(Throwable exception) {
     String description = PluginExceptions.describe("", exception);
     if (printed.add(description)) {
-      System.err.println("FakeHandle: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
+      System.err
+          .println("FakeHandle: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
       System.err.print(PluginExceptions.trace(exception));
     }
     if (!allowsExceptions) {

@@ -44,7 +44,8 @@ final class GivenObjects {
         && kind.group().equals(groupOf(object))).toList();
     if (!related.isEmpty() && related.stream().noneMatch(kind -> kind.describes(object))) {
       throw new IllegalArgumentException(
-          KindConversion.describe(object) + " has the apiVersion " + object.getApiVersion() + "; give it as " + related.get(0).apiVersion());
+          KindConversion.describe(object) + " has the apiVersion " + object.getApiVersion() + "; give it as "
+              + related.get(0).apiVersion());
     }
     return related.stream().filter(kind -> kind.describes(object)).<HasMetadata>map(kind -> stored(kind, object)).toList();
   }

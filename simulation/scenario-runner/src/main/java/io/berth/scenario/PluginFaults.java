@@ -43,7 +43,8 @@ final class PluginFaults {
     String description = PluginExceptions.describe(plugin, exception);
     world.story().tell(description);
     if (printed.add(description)) {
-      System.err.println("Scenario: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
+      System.err
+          .println("Scenario: " + description + (allowsExceptions ? "" : ". If the test expects this, call allowPluginExceptions()."));
       System.err.print(PluginExceptions.trace(exception));
     }
     if (!allowsExceptions) {

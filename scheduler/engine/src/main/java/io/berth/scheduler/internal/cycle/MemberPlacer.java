@@ -6,6 +6,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -111,7 +112,8 @@ final class MemberPlacer {
     this.running = group.byLeaf(group.placed());
     List<Selector> selectors = members.stream().flatMap(MemberPlacer::requiredSelectors).distinct().toList();
     Map<Object, Integer> numbers = new HashMap<>();
-    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors), unused -> numbers.size())));
+    List<ResourceCounter> counters = trial.runnerOf(members.get(0)).plugins().of(ResourceCounter.class);
+    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors, counters), unused -> numbers.size())));
   }
 
   /** Counts only these of the group's placed members, for minimums and for domains. */
@@ -132,13 +134,14 @@ final class MemberPlacer {
         SpreadWinners.hardConstraints(pod).map(SpreadConstraint::mergedSelector)).toList();
   }
 
-  /** Returns a value that is equal for pods which the default plugins treat alike, given the selectors of all members. */
-  private Object shape(PodInfo pod, List<Selector> selectors) {
+  /** Returns a value that is equal for pods which the default plugins and the counters treat alike, given all members' selectors. */
+  private Object shape(PodInfo pod, List<Selector> selectors, List<ResourceCounter> counters) {
     PodSpec spec = pod.pod().getSpec();
     return Arrays.asList(pod.resources().onNode(), pod.hostPorts(), spec.getNodeSelector(), spec.getAffinity(), spec.getTolerations(),
         spec.getTopologySpreadConstraints(), spec.getResourceClaims(), trial.leftoverClaims(List.of(pod)),
         volumes(pod).map(volume -> volume.getEphemeral() == null ? volume.getPersistentVolumeClaim() : volume.getEphemeral()).toList(),
-        selectors.stream().filter(selector -> selector.matches(pod.labels())).toList());
+        selectors.stream().filter(selector -> selector.matches(pod.labels())).toList(),
+        counters.stream().map(counter -> counter.needOf(pod)).toList());
   }
 
   /** Returns the pod's volumes that have a claim. */

@@ -1,0 +1,10 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.model.PodInfo;
+
+/** A plugin that counts a resource which the requests of pods do not show. The search for a gang tells its members apart by their needs. */
+public interface ResourceCounter extends Plugin {
+  /** Returns a value that is equal for pods which need the same amounts. */
+  Object needOf(PodInfo pod);
+}
