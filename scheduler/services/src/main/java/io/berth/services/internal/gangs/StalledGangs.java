@@ -44,7 +44,7 @@ final class StalledGangs {
   private final StoredState storedState;
   private final Consumer<IndexedGroup> onChange;
   private final Map<String, Duration> periodByProfile = new HashMap<>();
-  private final WaitingJobs waiting;
+  private final UnplacedJobs waiting;
   private final YieldingGangs yielding;
   private final FailingPods failing;
   /** The keys of the jobs that have been tried in vain since all were last tried. */
@@ -71,7 +71,7 @@ final class StalledGangs {
     this.handle = handle;
     this.storedState = storedState;
     this.onChange = onChange;
-    waiting = new WaitingJobs(handle);
+    waiting = new UnplacedJobs(handle);
     yielding = new YieldingGangs(handle, storedState, waiting, this::startReviews);
     failing = new FailingPods(handle, storedState,
         pod -> pod.getSpec() != null && periodByProfile.containsKey(pod.getSpec().getSchedulerName()), this::startReviews);

@@ -20,14 +20,14 @@ final class YieldingGangs {
 
   private final Handle handle;
   private final StoredState storedState;
-  private final WaitingJobs waiting;
+  private final UnplacedJobs waiting;
   /** By the ID of the gang. */
   private final Map<String, Yield> yields = new TreeMap<>();
 
   /** A gang's ID, the kubelet's reason, and the end of the period. Also its form in the stored state. */
   record Yield(String gang, String reason, Instant until) {}
 
-  YieldingGangs(Handle handle, StoredState storedState, WaitingJobs waiting, Runnable onRestored) {
+  YieldingGangs(Handle handle, StoredState storedState, UnplacedJobs waiting, Runnable onRestored) {
     this.handle = handle;
     this.storedState = storedState;
     this.waiting = waiting;

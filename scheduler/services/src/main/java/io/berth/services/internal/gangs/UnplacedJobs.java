@@ -8,6 +8,7 @@ import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
+import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +16,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** The jobs that wait for room, with or without a queue. One of its pods stands for each job. */
-final class WaitingJobs {
+final class UnplacedJobs {
   private final Handle handle;
 
-  WaitingJobs(Handle handle) {
+  UnplacedJobs(Handle handle) {
     this.handle = handle;
   }
 
@@ -51,6 +52,6 @@ final class WaitingJobs {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
     List<PodInfo> needed = gang == null ? List.of(job) : gang.neededWith(job);
     return !needed.isEmpty() && LoopFailures.forJob("the search for a start", job,
-        () -> StartCheck.withoutVictims(handle, needed, gang, TrialView.REAL.without(gone)).isSuccess(), () -> false);
+        () -> StartCheck.withoutVictims(handle, needed, gang, TrialView.REAL.assuming(Assumption.NO_PAUSES).without(gone)).isSuccess(), () -> false);
   }
 }
