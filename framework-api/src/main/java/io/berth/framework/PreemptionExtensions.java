@@ -6,6 +6,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,17 @@ public interface PreemptionExtensions extends Plugin {
    * rank. PrioritySort goes by ranks too, so report the changed rank of a pending pod to {@link Handle#queueOrder}.
    */
   default @Nullable VictimRank rankOf(PodInfo pod) {
+    return null;
+  }
+
+  /**
+   * Returns when a running pod last saved its work, or {@code null}. The first plugin with an answer decides, and comes before the pod's
+   * annotation {@code berth.io/last-checkpoint}. A time before the pod's start or in the future is ignored, with a warning.
+   *
+   * <p>Only fair share's policy {@code leastLostWork} asks, to choose among the possible victims of one queue. The answer protects no pod, and
+   * ends no protection.
+   */
+  default @Nullable Instant lastCheckpointOf(PodInfo pod) {
     return null;
   }
 

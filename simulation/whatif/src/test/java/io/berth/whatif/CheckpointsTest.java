@@ -99,6 +99,40 @@ class CheckpointsTest {
   }
 
   @Test
+  void theSchedulerEvictsTheOlderJobIfItHasJustSaved() throws IOException {
+    SimulationResult result = play("checkpoint_interval", "0,guest,8,9h,1h\n2h,guest,8,9h,\n3h6m,owner,8,1h,\n");
+
+    assertThat(ofGuest(result, "lostGpuHours")).isCloseTo(8 * 6.5 / 60, within(0.01));
+  }
+
+  @Test
+  void aRunWithAPodThatSavesForEverEnds() {
+    String endless = job("berth.io/simulated-checkpoint-interval: 1m").replace("berth.io/simulated-run-time: 5h, ", "");
+
+    assertThat(on(CLUSTER + endless).run().everythingRuns()).isTrue();
+  }
+
+  /** The nodes have last reported at noon. */
+  @ParameterizedTest
+  @CsvSource({"2026-03-02T12:03:00Z, old", "2026-03-02T14:00:00Z, young"})
+  void aCheckpointInADumpCountsIfItFollowsTheOtherEventsSoon(String checkpoint, String victim) {
+    String pod = """
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %s, labels: {kai.scheduler/queue: %s}, annotations: {%s}}
+        spec: {nodeName: %s, schedulerName: berth, restartPolicy: Never,
+          containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '8'}}}]}
+        status: {startTime: %s}
+        """;
+    String dump = CLUSTER.replace("status: {", "status: {conditions: [{type: Ready, status: 'True', lastHeartbeatTime: '2026-03-02T12:00:00Z'}], ")
+        + pod.formatted("old", "guest", "berth.io/last-checkpoint: '" + checkpoint + "'", "n1", "'2026-03-01T00:00:00Z'")
+        + pod.formatted("young", "guest", "", "n2", "'2026-03-02T07:00:00Z'") + pod.formatted("waiting", "owner", "", "null", "null");
+
+    assertThat(on(dump).run().toString()).containsPattern(victim + " +n. +1s +default/waiting");
+  }
+
+  @Test
   void aPodSavesNothingInItsGracePeriod() throws IOException {
     SimulationResult result = play("checkpoint_interval", "0,guest,16,5h,1h\n59m50s,owner,16,1h,\n");
 

@@ -14,8 +14,10 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.victims.VictimUnit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,7 @@ public final class RunningJobs {
   // By the UID of a pod.
   private final Map<String, Instant> starts = new HashMap<>();
   private final Map<String, Instant> startsOfJobs = new HashMap<>();
+  private final IdentityHashMap<VictimGroup, Optional<Instant>> oldestCheckpoints = new IdentityHashMap<>();
 
   public RunningJobs(SchedulerQueues queues, Handle handle) {
     this.queues = queues;
@@ -111,6 +114,29 @@ public final class RunningJobs {
 
   public Duration runTime(PodInfo pod) {
     return Duration.between(start(pod), now);
+  }
+
+  /** Returns the part of the pod's run time that lies after a moment. */
+  public Duration runTimeSince(Instant moment, PodInfo pod) {
+    return Duration.between(Collections.max(List.of(moment, start(pod))), now);
+  }
+
+  /** Returns when the pod last saved its work, if it has reported that. */
+  public Optional<Instant> lastCheckpoint(PodInfo pod) {
+    return queues.checkpoints().of(pod, handle);
+  }
+
+  /**
+   * Returns the time from which the pod's job would continue. The members of a gang can continue only together, so that is the oldest of their
+   * checkpoints. A member without one has saved nothing since its start.
+   */
+  public Optional<Instant> lastCheckpoint(PodInfo pod, VictimGroup job) {
+    Optional<Instant> own = lastCheckpoint(pod);
+    if (own.isEmpty() || (job.minimum() <= 1 && job.leaders() == 0 && !job.composite())) {
+      return own;
+    }
+    return oldestCheckpoints.computeIfAbsent(job, unused -> job.members().stream()
+        .map(member -> lastCheckpoint(member).orElseGet(() -> start(member))).min(Comparator.naturalOrder()));
   }
 
   private Instant start(PodInfo pod) {

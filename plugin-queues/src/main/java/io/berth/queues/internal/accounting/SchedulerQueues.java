@@ -92,6 +92,7 @@ public final class SchedulerQueues implements QueueListener {
   private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
+  private final ReportedCheckpoints checkpoints;
   private final QueuePublisher publisher;
   private final List<QueueListener> subscribers = new ArrayList<>();
   private long version;
@@ -128,6 +129,7 @@ public final class SchedulerQueues implements QueueListener {
     services.storedState.enable();
     AccountingAccess.get().storeJobs(accounting, services.storedState);
     podWarnings = new PodWarnings(handle, accounting, owners, QueuePublisher.DELAY);
+    checkpoints = new ReportedCheckpoints(handle, this, QueuePublisher.DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
@@ -163,6 +165,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public QueueAccounting accounting() {
     return accounting;
+  }
+
+  ReportedCheckpoints checkpoints() {
+    return checkpoints;
   }
 
   public PlacedPods placed() {

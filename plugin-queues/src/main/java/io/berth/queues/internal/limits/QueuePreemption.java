@@ -14,10 +14,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
+import io.berth.queues.internal.search.CheckpointSearch;
 import io.berth.queues.internal.search.Choice;
 import io.berth.queues.internal.search.CycleTrials;
 import io.berth.queues.internal.search.Inventory;
 import io.berth.queues.internal.search.PlanningTrials;
+import io.berth.queues.internal.search.PricedUnit;
 import io.berth.queues.internal.search.RefusingPlugins;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.Trials;
@@ -160,7 +162,8 @@ public final class QueuePreemption implements QueueSearch {
   }
 
   private Optional<Choice> search(Inventory inventory, WaitingJob job, List<PodInfo> possible, Trials trials, StepBudget steps) {
-    VictimSearch.Result result = VictimSearch.find(inventory, job, inventory.unitsWithin(possible), VictimRule.PREEMPTION, trials, steps);
+    List<PricedUnit> units = CheckpointSearch.pricedWithinOneQueue(inventory.unitsWithin(possible));
+    VictimSearch.Result result = VictimSearch.find(inventory, job, units, VictimRule.PREEMPTION, trials, steps);
     if (result.gaveUp() && !handle.planning().isInTrial()) {
       queues.publisher().searchGaveUp(EvictionCause.PREEMPTION);
       job.pods().forEach(member -> services.refusals.record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));

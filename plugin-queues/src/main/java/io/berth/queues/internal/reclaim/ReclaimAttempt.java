@@ -19,6 +19,7 @@ import io.berth.queues.internal.limits.QueuePreemption;
 import io.berth.queues.internal.limits.Remedies;
 import io.berth.queues.internal.reasons.Obstacle;
 import io.berth.queues.internal.reasons.ReclaimRefusals;
+import io.berth.queues.internal.search.CheckpointSearch;
 import io.berth.queues.internal.search.Choice;
 import io.berth.queues.internal.search.PlanningTrials;
 import io.berth.queues.internal.search.PricedUnit;
@@ -48,6 +49,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -95,18 +98,22 @@ final class ReclaimAttempt {
   sealed interface Outcome {}
 
   /**
-   * A choice, with each member's part of it.
+   * A choice that was made without regard to checkpoints, with each member's part of it.
    *
    * @param metProtection whether a protection that ends by time has kept any unit out of the search
    * @param borrowed the requests whose room the choice may need
    * @param restricted the members whose claims may take only {@code spareGpus} beyond their smallest alternatives
+   * @param byCheckpoints runs the {@link CheckpointSearch}, which may find other victims in the same queues
    */
   record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed, List<PodInfo> restricted,
-      BigDecimal spareGpus) implements Outcome {
-    Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) {
-      this(choice, reclaims, metProtection, borrowed, List.of(), BigDecimal.ZERO);
+      BigDecimal spareGpus, Supplier<Explained> byCheckpoints) implements Outcome {
+    Found with(Explained other) {
+      return new Found(other.choice, other.reclaims, metProtection, borrowed, restricted, spareGpus, () -> other);
     }
   }
+
+  /** A choice, with each member's part of it. */
+  record Explained(Choice choice, List<ReclaimChoice> reclaims) {}
 
   /**
    * The reasons why there is no reclaim alone, and none together with a preemption.
@@ -317,7 +324,9 @@ final class ReclaimAttempt {
 
   private Outcome searchWithSpare(BigDecimal gpus, Supplier<Outcome> search) {
     Outcome outcome = queues.alternatives().withSpare(gpus, job.core(), search);
-    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core(), gpus)
+    return outcome instanceof Found found
+        ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core(), gpus,
+            () -> queues.alternatives().withSpare(gpus, job.core(), found.byCheckpoints))
         : outcome;
   }
 
@@ -381,18 +390,34 @@ final class ReclaimAttempt {
       var withoutBorrowers = new PlanningTrials(givers.inventory, waiting, borrowed.view(), leaving, refusers, steps);
       Choice other = choose(units, offer, rule, withoutBorrowers).choice();
       if (other != null && isWithinLimits(other) && (choice == null || other.price().isBelow(choice.price()))) {
-        return new Found(other, ReclaimChoice.divide(other, job, rule.explain(other)), offer.firstEnd().isPresent(), borrowed);
+        return found(other, rule, offer.firstEnd().isPresent(), borrowed, units,
+            some -> searchAgain(some, rule, withoutBorrowers).filter(this::isWithinLimits));
       }
     }
     if (choice == null) {
       return result.gaveUp() ? gaveUp(offer) : noRoom(offer);
     }
-    if (!entitlement.preempts()) {
-      choice = nearOtherServers(choice, units, rule, trials);
+    if (entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted)) {
+      return new Refused(Refusal.NOT_NEEDED);
     }
-    return entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted) ? new Refused(Refusal.NOT_NEEDED)
-        : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty(),
-            BorrowedRoom.NONE);
+    BiFunction<Choice, List<PricedUnit>, Choice> packed =
+        (cheapest, among) -> entitlement.preempts() ? cheapest : nearOtherServers(cheapest, among, rule, trials);
+    return found(packed.apply(choice, units), rule, offer.firstEnd().isPresent() || !own.isEmpty(), BorrowedRoom.NONE, units,
+        some -> searchAgain(some, rule, trials).map(cheapest -> packed.apply(cheapest, some)).filter(this::isWithinLimits));
+  }
+
+  private Found found(Choice choice, ReclaimRule rule, boolean metProtection, BorrowedRoom borrowed, List<PricedUnit> units,
+      Function<List<PricedUnit>, Optional<Choice>> search) {
+    var first = new Explained(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)));
+    return new Found(choice, first.reclaims, metProtection, borrowed, List.of(), BigDecimal.ZERO, () -> {
+      Choice best = new CheckpointSearch(givers.inventory, units, rule, search).improve(choice);
+      return best.equals(choice) || !getsSameAlternatives(best, choice) ? first
+          : new Explained(best, ReclaimChoice.divide(best, job, rule.explain(best)));
+    });
+  }
+
+  private Optional<Choice> searchAgain(List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
+    return Optional.ofNullable(VictimSearch.find(givers.inventory, job.asWaiting(), units, rule, trials, steps.quarterOfRest()).choice());
   }
 
   /**

@@ -120,7 +120,7 @@ final class ReclaimOffer {
     PricedUnit unit = entry.unit();
     Duration paying = Duration.between(entry.firstReclaim(), job.handle().timers().now());
     EvictionHarm protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), EvictionHarm.Effect.ENDS_JOB);
-    return unit.withLoss(Collections.max(List.of(unit.price().loss(), protection)));
+    return unit.withLossOfAtLeast(protection);
   }
 
   private Duration minRuntimeIn(QueueShare queue) {

@@ -137,7 +137,7 @@ final class ReclaimRound {
       if (mode == Mode.UP_TO_FIRST_RECLAIM) {
         return false;
       }
-      open(found, job.handle());
+      open(found.with(found.byCheckpoints().get()), job.handle());
     }
     return true;
   }

@@ -151,6 +151,7 @@ public final class Inventory {
   private PricedUnit price(VictimUnit unit, Map<String, RunningPod> members) {
     List<RunningPod> pods = new ArrayList<>(unit.pods().size());
     VictimPrice price = VictimPrice.FREE;
+    EvictionHarm saved = EvictionHarm.NONE;
     int leaders = 0;
     for (PodInfo member : unit.pods()) {
       RunningPod pod = requireNonNull(members.get(member.uid()));
@@ -158,10 +159,26 @@ public final class Inventory {
       boolean countsWork = queues.savesWork() && !pod.queue().equals(RunningPod.NO_QUEUE);
       Duration lost = countsWork ? lostTimeOf(pod.info()) : Duration.ZERO;
       price = price.plus(new VictimPrice(0, rank.priority(), LostWork.of(pod.charge(), lost, unit.effect())));
+      saved = countsWork ? saved.plus(savedWorkOf(pod.info(), pod.charge(), unit.group())) : saved;
       leaders += rank.leader() ? 1 : 0;
       pods.add(pod);
     }
-    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(lossOfDependents(unit))));
+    EvictionHarm ofDependents = EvictionHarm.NONE;
+    for (PodInfo dependent : dependentsOf(unit)) {
+      QueueAmounts charge = chargeOf(dependent);
+      ofDependents = ofDependents.plus(LostWork.of(charge, lostTimeOf(dependent), EvictionHarm.Effect.ENDS_JOB));
+      if (queues.savesWork() && running.lastCheckpoint(dependent).isPresent()) {
+        saved = saved.plus(savedWorkOf(dependent, charge, groupOf(dependent)));
+      }
+    }
+    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(ofDependents)), saved);
+  }
+
+  /** Returns the part of a pod's lost work that its job's last checkpoint has saved. */
+  private EvictionHarm savedWorkOf(PodInfo pod, QueueAmounts charge, VictimGroup job) {
+    return running.lastCheckpoint(pod, job)
+        .map(checkpoint -> lostTimeOf(pod).minus(LostWork.timeSince(checkpoint, pod, running))).filter(time -> !time.isNegative())
+        .map(time -> LostWork.of(charge, time, EvictionHarm.NONE.effect())).orElse(EvictionHarm.NONE);
   }
 
   private Duration lostTimeOf(PodInfo pod) {
@@ -172,13 +189,11 @@ public final class Inventory {
   }
 
   /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
-  private EvictionHarm lossOfDependents(VictimUnit unit) {
+  private List<PodInfo> dependentsOf(VictimUnit unit) {
     Set<PodInfo> others = new LinkedHashSet<>();
     unit.pods().forEach(pod -> others.addAll(queues.dependents().of(pod)));
     Set<String> own = others.isEmpty() ? Set.of() : unit.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
-    return others.stream().filter(pod -> !own.contains(pod.uid()))
-        .map(pod -> LostWork.of(chargeOf(pod), lostTimeOf(pod), EvictionHarm.Effect.ENDS_JOB))
-        .reduce(EvictionHarm.NONE, EvictionHarm::plus);
+    return others.stream().filter(pod -> !own.contains(pod.uid())).toList();
   }
 
   private RunningPod read(PodInfo pod) {

@@ -9,13 +9,14 @@ import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.victims.EvictionHarm;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The work that an eviction destroys, as {@code leastLostWork} counts it: a pod's charge times the time from its start to its end. A
- * scheduler cannot see checkpoints, so it assumes none.
+ * The work that an eviction destroys, as {@code leastLostWork} counts it: a pod's charge times the time from its start to its end. Within
+ * one queue, it counts from the last checkpoint that the pod's job has reported; see {@link CheckpointSearch}.
  *
  * <p>For example, a pod with eight GPUs has run for 30 minutes, and has a grace period of one hour. It loses 12 GPU-hours.
  */
@@ -33,10 +34,19 @@ public final class LostWork {
   }
 
   public static Duration timeOf(PodInfo pod, RunningJobs running) {
+    return timeAfter(pod, running.runTime(pod));
+  }
+
+  /** Returns the time that a pod loses whose job has saved its work at this checkpoint. */
+  static Duration timeSince(Instant checkpoint, PodInfo pod, RunningJobs running) {
+    return timeAfter(pod, running.runTimeSince(checkpoint, pod));
+  }
+
+  private static Duration timeAfter(PodInfo pod, Duration work) {
     if (hasNeverStarted(pod)) {
       return Duration.ZERO;
     }
-    long ran = Math.max(1, running.runTime(pod).toSeconds());
+    long ran = Math.max(1, work.toSeconds());
     long lost = LongRunning.isPlainServer(pod) ? Math.min(ran, LITTLE.toSeconds()) : ran;
     return Duration.ofSeconds(lost + Math.min(LeavingPods.graceSecondsOf(pod), LONGEST_GRACE_SECONDS));
   }

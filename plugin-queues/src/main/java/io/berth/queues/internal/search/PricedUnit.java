@@ -10,6 +10,7 @@ import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.victims.VictimPrice;
 import io.berth.services.internal.victims.VictimUnit;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,17 +33,20 @@ public final class PricedUnit {
   private final List<RunningPod> pods;
   private final int leaders;
   private final VictimPrice price;
+  /** The part of the price's loss that lies before the job's last checkpoint. */
+  private final EvictionHarm saved;
   private final QueueAmounts charge;
   private final Map<String, QueueAmounts> chargeByLevel;
   private final Map<String, QueueAmounts> coreByLevel;
   private final List<String> queues;
   private final List<String> nodes;
 
-  PricedUnit(VictimUnit unit, List<RunningPod> pods, int leaders, VictimPrice price) {
+  PricedUnit(VictimUnit unit, List<RunningPod> pods, int leaders, VictimPrice price, EvictionHarm saved) {
     this.unit = unit;
     this.pods = pods;
     this.leaders = leaders;
     this.price = price;
+    this.saved = saved;
     QueueAmounts sum = QueueAmounts.ZERO;
     Set<String> queueNames = new LinkedHashSet<>();
     Set<String> nodeNames = new LinkedHashSet<>();
@@ -70,13 +74,29 @@ public final class PricedUnit {
   }
 
   public PricedUnit withLoss(EvictionHarm loss) {
-    return new PricedUnit(unit, pods, leaders, price.withLoss(loss));
+    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), saved);
+  }
+
+  /** Returns the unit with at least this loss, which no checkpoint lowers. */
+  public PricedUnit withLossOfAtLeast(EvictionHarm least) {
+    EvictionHarm loss = Collections.max(List.of(price.loss(), least));
+    EvictionHarm sinceCheckpoint = Collections.max(List.of(price.loss().minus(saved), least));
+    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), loss.minus(sinceCheckpoint));
+  }
+
+  /** Returns the unit at the price of only the work since its last checkpoint. Such prices may be compared only within one queue. */
+  PricedUnit sinceCheckpoint() {
+    return hasSavedWork() ? new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().minus(saved)), EvictionHarm.NONE) : this;
+  }
+
+  boolean hasSavedWork() {
+    return saved.gpuSeconds() > 0 || saved.cpuSeconds() > 0;
   }
 
   /** Returns the unit with this many further last resorts in its price. */
   public PricedUnit withLastResorts(int count) {
     return count == 0 ? this
-        : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, EvictionHarm.NONE)));
+        : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, EvictionHarm.NONE)), saved);
   }
 
   public VictimUnit unit() {

@@ -32,6 +32,7 @@ public final class AnnotationKeys {
   public static final String PREEMPTION_DELAY = "kai.scheduler/preemption-delay";
   public static final String COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
   public static final String SESSION = "berth.io/session";
+  public static final String LAST_CHECKPOINT = "berth.io/last-checkpoint";
 
   // Pods that may be moved or evicted
   public static final String SAFE_TO_DISRUPT = "kai.scheduler/safe-to-disrupt";
@@ -70,7 +71,7 @@ public final class AnnotationKeys {
       SAFE_TO_DISRUPT, DO_NOT_DISRUPT, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, SCALE_DOWN_DISABLED, MIRROR_POD,
       INDEX_FAILURE_COUNT, VPA_UPDATES, VPA_IN_PLACE_UPDATED, DESIRED_REPLICAS, REVISION, INFERRED, CUSTOM_WORKLOAD, CUSTOM_MINIMUM,
       CUSTOM_TOTAL_MINIMUM, CUSTOM_FIRST_GANG, CUSTOM_REQUIRED_KEY, CUSTOM_PREFERRED_KEY, ARGO_DESIRED_REPLICAS, ARGO_REVISION,
-      CUSTOM_ENDS_WITH_JOB);
+      LAST_CHECKPOINT, CUSTOM_ENDS_WITH_JOB);
   private static final Pattern CONTAINER_GPU_MEMORY = Pattern.compile("nvidia\\.com/container\\..+\\.gpu-memory\\.(request|limit)");
 
   private AnnotationKeys() {}

@@ -17,6 +17,9 @@ public final class ObjectTimes {
   /** How long a pod is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
   public static final Duration GRACE_OVERRUN = Duration.ofSeconds(30);
 
+  /** The characters of a time with nanoseconds and an offset. */
+  private static final int LONGEST_TIME = 35;
+
   private ObjectTimes() {}
 
   /** Returns the object's creation timestamp, if it has a valid one. */
@@ -41,6 +44,12 @@ public final class ObjectTimes {
           .flatMap(eviction -> parseTime(eviction.getLastTransitionTime()));
     }
     return parseTime(meta.getDeletionTimestamp()).map(end -> end.minusSeconds(grace));
+  }
+
+  /** Returns the time in the pod's annotation for its last checkpoint. A tenant writes it, so it may be any time. */
+  public static Optional<Instant> lastCheckpointOf(Pod pod) {
+    return Optional.ofNullable(pod.getMetadata().getAnnotations()).map(all -> all.get(AnnotationKeys.LAST_CHECKPOINT))
+        .filter(text -> text.length() <= LONGEST_TIME).flatMap(ObjectTimes::parseTime);
   }
 
   /** Returns the time in a field of an object, unless it is absent or invalid. */

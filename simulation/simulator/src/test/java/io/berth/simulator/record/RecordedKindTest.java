@@ -2,9 +2,11 @@ package io.berth.simulator.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.KindCatalogue;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecordedKindTest {
@@ -22,5 +24,13 @@ class RecordedKindTest {
     Map<String, Object> pod = Map.of("status", Map.of("containerStatuses", List.of(Map.of("name", "c", "state", Map.of("waiting", waiting)))));
 
     assertThat(RecordedFields.POD.copy(pod, new Anonymiser())).asString().contains("waiting={reason=ImagePullBackOff}");
+  }
+
+  @Test
+  void aPodKeepsItsLastCheckpoint() {
+    Map<String, Object> pod = Map.of("metadata", Map.of("annotations", Map.of("berth.io/last-checkpoint", "2026-03-02T09:30:00Z", "a", "b")));
+
+    assertThat(RecordedKind.typed(ResourceKind.PODS, RecordedFields.POD).withAnnotations(Set.of()).fields().copy(pod, Names.PLAIN)).asString()
+        .contains("annotations={berth.io/last-checkpoint=2026-03-02T09:30:00Z}");
   }
 }

@@ -31,6 +31,11 @@ public record EvictionHarm(double gpuSeconds, double cpuSeconds, Effect effect) 
         effect.compareTo(other.effect) > 0 ? effect : other.effect);
   }
 
+  /** Returns the harm without a part of its work. The effect stays. */
+  public EvictionHarm minus(EvictionHarm part) {
+    return new EvictionHarm(Math.max(0, gpuSeconds - part.gpuSeconds), Math.max(0, cpuSeconds - part.cpuSeconds), effect);
+  }
+
   public EvictionHarm dividedBy(double parts) {
     return new EvictionHarm(gpuSeconds / parts, cpuSeconds / parts, effect);
   }

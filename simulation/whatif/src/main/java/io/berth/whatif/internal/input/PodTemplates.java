@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.input;
 
+import io.berth.objects.internal.AnnotationKeys;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -25,6 +26,7 @@ public final class PodTemplates {
     metadata.getLabels().putAll(pod.getMetadata().getLabels());
     metadata.getLabels().keySet().removeAll(ADDED_LABELS);
     metadata.getAnnotations().putAll(pod.getMetadata().getAnnotations());
+    metadata.getAnnotations().remove(AnnotationKeys.LAST_CHECKPOINT);
     PodSpec spec = new PodSpecBuilder(pod.getSpec()).build();
     spec.setNodeName(null);
     spec.setPriority(null);

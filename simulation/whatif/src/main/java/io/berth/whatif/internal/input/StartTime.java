@@ -2,6 +2,7 @@ package io.berth.whatif.internal.input;
 
 import io.berth.manifests.Manifest;
 import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.ObjectTimes;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -9,14 +10,19 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The instant at which a simulation begins. What happens in it must be later than everything in a dump, since ages decide much. */
 public final class StartTime {
   public static final Instant EARLIEST = VirtualTime.create().now();
+
+  /** A kubelet writes its node's status every five minutes. */
+  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(6);
 
   private Instant latest = EARLIEST;
   private String latestText = EARLIEST.toString();
@@ -25,11 +31,14 @@ public final class StartTime {
 
   /**
    * Returns a second after the last creation, start, end or deletion of a pod, or heartbeat or taint of a node; at least
-   * {@link #EARLIEST}.
+   * {@link #EARLIEST}. A pod's checkpoint counts only if it follows those soon, since a tenant can write any time.
    */
   public static Instant of(List<Manifest> input) {
     var time = new StartTime();
     input.forEach(manifest -> time.add(manifest.object()));
+    Instant limit = time.latest.plus(LONGEST_SILENCE);
+    input.stream().flatMap(manifest -> manifest.object() instanceof Pod pod ? ObjectTimes.lastCheckpointOf(pod).stream() : Stream.empty())
+        .filter(limit::isAfter).forEach(checkpoint -> time.add(checkpoint.toString()));
     return time.latest.equals(EARLIEST) ? EARLIEST : time.latest.plusSeconds(1);
   }
 

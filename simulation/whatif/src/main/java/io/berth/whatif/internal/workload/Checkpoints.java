@@ -1,19 +1,24 @@
 package io.berth.whatif.internal.workload;
 
+import io.berth.framework.Timers;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.timeline.TimeText;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The annotation {@value #ANNOTATION}: a pod saves its work at this interval from its start, and its replacement continues from the last of
- * these checkpoints. A pod saves nothing once it is deleted, or while its node is unreachable.
+ * these checkpoints. A pod saves nothing once it is deleted, or while its node is unreachable. It reports each checkpoint to the scheduler
+ * by an annotation, as a real job would.
  *
  * <p>For example, a pod of five hours saves every hour, and is evicted after 2h40m. It loses 40 minutes, and its replacement runs for three
  * hours.
@@ -22,7 +27,8 @@ public final class Checkpoints {
   public static final String ANNOTATION = "berth.io/simulated-checkpoint-interval";
 
   private final PodHistory history;
-  private final Supplier<Instant> clock;
+  private final InMemoryCluster cluster;
+  private final Timers timers;
   private final Map<String, Run> byUid = new HashMap<>();
   private final Map<PodHistory.Replica, Run> latest = new HashMap<>();
 
@@ -34,6 +40,7 @@ public final class Checkpoints {
     final Duration inherited;
     @Nullable Instant stopped;
     boolean succeeded;
+    Timers.@Nullable Timer nextReport;
 
     Run(Instant start, Duration interval, Duration inherited) {
       this.start = start;
@@ -47,9 +54,10 @@ public final class Checkpoints {
     }
   }
 
-  Checkpoints(PodHistory history, Supplier<Instant> clock) {
+  Checkpoints(PodHistory history, InMemoryCluster cluster, Timers timers) {
     this.history = history;
-    this.clock = clock;
+    this.cluster = cluster;
+    this.timers = timers;
   }
 
   /** Returns the interval, or {@code null} if it is invalid. */
@@ -61,7 +69,10 @@ public final class Checkpoints {
   void works(Pod pod, Instant start) {
     Run known = byUid.get(pod.getMetadata().getUid());
     if (known != null) {
-      known.stopped = null;
+      if (known.stopped != null) {
+        known.stopped = null;
+        reportAfter(Duration.ZERO, pod, known);
+      }
       return;
     }
     String text = pod.getMetadata().getAnnotations().get(ANNOTATION);
@@ -72,6 +83,24 @@ public final class Checkpoints {
       var run = new Run(start, interval, before == null || before.succeeded ? Duration.ZERO : before.inherited.plus(before.savedBy(start)));
       byUid.put(pod.getMetadata().getUid(), run);
       latest.put(replica, run);
+      reportAfter(Duration.ZERO, pod, run);
+    }
+  }
+
+  private void reportAfter(Duration delay, Pod pod, Run run) {
+    run.nextReport = timers.schedule(delay, () -> {
+      Instant now = timers.now();
+      reportAfter(Duration.between(now, run.start.plus(run.savedBy(now)).plus(run.interval)), pod, run);
+      lastOf(pod).ifPresent(checkpoint -> annotate(pod, checkpoint));
+    });
+  }
+
+  private void annotate(Pod pod, Instant checkpoint) {
+    Pod stored = cluster.get(pod);
+    if (stored != null) {
+      Map<String, String> annotations = new LinkedHashMap<>(stored.getMetadata().getAnnotations());
+      annotations.put(AnnotationKeys.LAST_CHECKPOINT, checkpoint.toString());
+      cluster.update(Fields.with(stored, "metadata.annotations", annotations));
     }
   }
 
@@ -79,7 +108,8 @@ public final class Checkpoints {
   void stopped(Pod pod) {
     Run run = byUid.get(pod.getMetadata().getUid());
     if (run != null && run.stopped == null) {
-      run.stopped = clock.get();
+      run.stopped = timers.now();
+      Objects.requireNonNull(run.nextReport).cancel();
       run.succeeded = PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
     }
   }
@@ -93,7 +123,7 @@ public final class Checkpoints {
   /** Returns when the pod last saved its work, if it has. */
   public Optional<Instant> lastOf(Pod pod) {
     Run run = byUid.get(pod.getMetadata().getUid());
-    Duration saved = run == null ? Duration.ZERO : run.savedBy(clock.get());
+    Duration saved = run == null ? Duration.ZERO : run.savedBy(timers.now());
     return run == null || saved.isZero() ? Optional.empty() : Optional.of(run.start.plus(saved));
   }
 }

@@ -82,7 +82,7 @@ public final class ControlPlane {
     this.time = time;
     this.problems = problems;
     history = new PodHistory(cluster);
-    checkpoints = new Checkpoints(history, time::now);
+    checkpoints = new Checkpoints(history, cluster, time);
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, loop::changed);
     injected = new InjectedContainers(cluster, problems);

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
@@ -9,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.Set;
 
@@ -97,7 +99,8 @@ final class StandInController {
     }
     meta.setUid(Ownership.uidFor(old.getUid()));
     meta.setLabels(old.getLabels());
-    meta.setAnnotations(old.getAnnotations());
+    meta.setAnnotations(new LinkedHashMap<>(old.getAnnotations()));
+    meta.getAnnotations().remove(AnnotationKeys.LAST_CHECKPOINT);
     meta.setOwnerReferences(old.getOwnerReferences());
     return new Pod(pod.getApiVersion(), pod.getKind(), meta, Fields.with(pod.getSpec(), "nodeName", null), null);
   }
