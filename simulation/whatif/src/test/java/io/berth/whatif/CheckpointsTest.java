@@ -125,9 +125,10 @@ class CheckpointsTest {
           containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '8'}}}]}
         status: {startTime: %s}
         """;
-    String dump = CLUSTER.replace("status: {", "status: {conditions: [{type: Ready, status: 'True', lastHeartbeatTime: '2026-03-02T12:00:00Z'}], ")
-        + pod.formatted("old", "guest", "berth.io/last-checkpoint: '" + checkpoint + "'", "n1", "'2026-03-01T00:00:00Z'")
-        + pod.formatted("young", "guest", "", "n2", "'2026-03-02T07:00:00Z'") + pod.formatted("waiting", "owner", "", "null", "null");
+    String dump =
+        CLUSTER.replace("status: {", "status: {conditions: [{type: Ready, status: 'True', lastHeartbeatTime: '2026-03-02T12:00:00Z'}], ")
+            + pod.formatted("old", "guest", "berth.io/last-checkpoint: '" + checkpoint + "'", "n1", "'2026-03-01T00:00:00Z'")
+            + pod.formatted("young", "guest", "", "n2", "'2026-03-02T07:00:00Z'") + pod.formatted("waiting", "owner", "", "null", "null");
 
     assertThat(on(dump).run().toString()).containsPattern(victim + " +n. +1s +default/waiting");
   }

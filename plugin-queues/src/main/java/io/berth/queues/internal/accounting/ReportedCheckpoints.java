@@ -88,8 +88,9 @@ final class ReportedCheckpoints {
   private void warn(String key) {
     PodInfo pod = handle.pod(key);
     if (pod != null && queues.counted(pod) != null) {
-      warn(pod, "the annotation " + AnnotationKeys.LAST_CHECKPOINT + " is ignored, because it is not a time between the pod's start and now; "
-          + "write it in UTC after each checkpoint, like 2026-03-02T09:30:00Z");
+      warn(pod,
+          "the annotation " + AnnotationKeys.LAST_CHECKPOINT + " is ignored, because it is not a time between the pod's start and now; "
+              + "write it in UTC after each checkpoint, like 2026-03-02T09:30:00Z");
     }
   }
 

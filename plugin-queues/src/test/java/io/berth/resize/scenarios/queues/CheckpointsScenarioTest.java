@@ -170,7 +170,8 @@ class CheckpointsScenarioTest {
   void anImplausibleTimeIsIgnoredWithOneWarning(String text) {
     reclaimed(oldAndYoung(nodesWith(8, 8), "a", "a").when("it is written", writes("old", text)).after(SETTLE)
         .when("another is written", writes("old", text + "0"))).then(evicted("young"))
-        .then(stage -> assertThat(warnings(stage)).singleElement().asString().contains("Pod default/old: the annotation " + ANNOTATION)).run();
+        .then(stage -> assertThat(warnings(stage)).singleElement().asString().contains("Pod default/old: the annotation " + ANNOTATION))
+        .run();
   }
 
   @Test

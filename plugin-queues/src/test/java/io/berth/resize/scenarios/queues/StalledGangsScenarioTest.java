@@ -117,6 +117,28 @@ class StalledGangsScenarioTest {
         .arrives(job("b", "huge", 9), job("full", "limited", 8)).after(ofHours(1)).then(evicted()).run();
   }
 
+  @Tag("slow")
+  @Test
+  void aJobFarBackInALongLineIsFoundWhileOthersKeepArriving() {
+    Scenario story = reporting(nodesWith(8, 8).with(queue("full", "", 0).withLimit("gpu", 4)), BACK_OFF)
+        .arrives(IntStream.range(0, 60).mapToObj(i -> job("b", "huge" + i, 9)).toArray(PodFixture[]::new))
+        .arrives(job("full", "waiter", 8)).after(ofMinutes(30));
+    for (int i = 0; i < 60; i++) {
+      story.arrives(job("b", "late" + i, 9)).after(ofSeconds(10));
+      if (i == 12) {
+        story.when("the limit is raised", stage -> stage.update(queue("full", "", 0).withLimit("gpu", 8)));
+      }
+    }
+    story.then(placed("waiter", 1)).run();
+  }
+
+  @Test
+  void aGangStaysIfEnoughOfItsFailingMembersHaveJustRecovered() {
+    nodesWith(8, 8, 8).with(podGroup("g")).arrives(gang("g", 0, 3)).after(ofSeconds(1))
+        .when("two fail", reports("g0", BACK_OFF).andThen(reports("g1", BACK_OFF))).arrives(job("b", "waiter", 8)).after(ofMinutes(34))
+        .when("one of them starts", reports("g1", RUNNING)).after(ofMinutes(10)).then(evicted()).run();
+  }
+
   @Test
   void aJobAtTheLimitThatTheGangFillsGetsItsPlace() {
     Scenario cluster = cluster(FairShare.factory(), 8, 8, 8).with(queue("a", "", 16).withLimit("gpu", 16))

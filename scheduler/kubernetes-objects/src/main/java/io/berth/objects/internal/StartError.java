@@ -59,8 +59,9 @@ public record StartError(String container, String reason) {
   /** The name of an extended resource has a domain. */
   private static boolean hasDevices(Container container) {
     ResourceRequirements resources = container.getResources();
-    return resources != null && (all(resources.getClaims()).findAny().isPresent() || Stream.of(resources.getLimits(), resources.getRequests())
-        .filter(Objects::nonNull).flatMap(amounts -> amounts.keySet().stream()).anyMatch(name -> name.contains("/")));
+    return resources != null
+        && (all(resources.getClaims()).findAny().isPresent() || Stream.of(resources.getLimits(), resources.getRequests())
+            .filter(Objects::nonNull).flatMap(amounts -> amounts.keySet().stream()).anyMatch(name -> name.contains("/")));
   }
 
   private static <T> Stream<T> all(@Nullable List<T> items) {

@@ -20,7 +20,6 @@ public record LoggedJobs(List<Row> jobs, @Nullable Instant start, int steps, Map
     List<String> unreadLimits, List<Doubt> doubts) {
   public static final Duration SHORTEST_CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
 
-
   /**
    * One job. Its GPUs or run time are 0 if the log has none.
    *

@@ -21,16 +21,19 @@ class RecordedKindTest {
   @Test
   void anAnonymisedPodKeepsTheReasonOfAStartErrorWithoutItsMessage() {
     Map<String, Object> waiting = Map.of("reason", "ImagePullBackOff", "message", "Back-off pulling image secret");
-    Map<String, Object> pod = Map.of("status", Map.of("containerStatuses", List.of(Map.of("name", "c", "state", Map.of("waiting", waiting)))));
+    Map<String, Object> pod =
+        Map.of("status", Map.of("containerStatuses", List.of(Map.of("name", "c", "state", Map.of("waiting", waiting)))));
 
     assertThat(RecordedFields.POD.copy(pod, new Anonymiser())).asString().contains("waiting={reason=ImagePullBackOff}");
   }
 
   @Test
   void aPodKeepsItsLastCheckpoint() {
-    Map<String, Object> pod = Map.of("metadata", Map.of("annotations", Map.of("berth.io/last-checkpoint", "2026-03-02T09:30:00Z", "a", "b")));
+    Map<String, Object> pod =
+        Map.of("metadata", Map.of("annotations", Map.of("berth.io/last-checkpoint", "2026-03-02T09:30:00Z", "a", "b")));
 
-    assertThat(RecordedKind.typed(ResourceKind.PODS, RecordedFields.POD).withAnnotations(Set.of()).fields().copy(pod, Names.PLAIN)).asString()
+    assertThat(RecordedKind.typed(ResourceKind.PODS, RecordedFields.POD).withAnnotations(Set.of()).fields().copy(pod, Names.PLAIN))
+        .asString()
         .contains("annotations={berth.io/last-checkpoint=2026-03-02T09:30:00Z}");
   }
 }

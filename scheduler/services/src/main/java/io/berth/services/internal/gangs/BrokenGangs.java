@@ -215,7 +215,8 @@ public final class BrokenGangs {
       return;
     }
     String message = "gang " + gang.root().name()
-        + whyStalled(gang).map(cause -> " cannot start: " + cause).orElse(" is below its minimum, and keeps " + podsInWords(pods) + " running")
+        + whyStalled(gang).map(cause -> " cannot start: " + cause)
+            .orElse(" is below its minimum, and keeps " + podsInWords(pods) + " running")
         + (outage.gracePeriod.isNegative() ? "" : "; it is evicted after " + outage.gracePeriod.toSeconds() + "s in this state")
         + (afterBackoff(gang, outage).isAfter(handle.timers().now()) ? "; the backoff of its Job is waited out first" : "")
         + gang.stuckMembers();

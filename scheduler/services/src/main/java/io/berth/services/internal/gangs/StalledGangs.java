@@ -47,7 +47,7 @@ final class StalledGangs {
   private final UnplacedJobs waiting;
   private final YieldingGangs yielding;
   private final FailingPods failing;
-  /** The keys of the jobs that have been tried in vain since all were last tried. */
+  /** The keys of the jobs that have been tried in this pass over all jobs. */
   private final Set<String> tried = new HashSet<>();
   /** By the ID of a stalled gang, the job that waits for its room. */
   private Map<String, Claimant> claimants = Map.of();
@@ -95,7 +95,8 @@ final class StalledGangs {
 
   private boolean isOverdue(PodInfo member) {
     Duration period = periodByProfile.get(member.schedulerName());
-    return period != null && failing.of(member).filter(failure -> !handle.timers().now().isBefore(failure.since().plus(period))).isPresent();
+    return period != null
+        && failing.of(member).filter(failure -> !handle.timers().now().isBefore(failure.since().plus(period))).isPresent();
   }
 
   /** Returns the member whose error the events name. One that shows its error just now comes first. */
@@ -107,12 +108,14 @@ final class StalledGangs {
 
   /** Returns why the gang counts as broken, if it is stalled and a job waits for its room. */
   Optional<String> causeOf(IndexedGroup gang) {
-    return culpritIn(gang).map(culprit -> culprit.describe() + ", and " + requireNonNull(claimants.get(gang.id())).name + " waits for the room");
+    return culpritIn(gang)
+        .map(culprit -> culprit.describe() + ", and " + requireNonNull(claimants.get(gang.id())).name + " waits for the room");
   }
 
-  /** Returns whether no failing member of a stalled gang shows its error just now, so that the errors may be over. */
+  /** Returns whether a stalled gang has its minimum without the members that show an error just now, so that it may have recovered. */
   boolean mayHaveRecovered(IndexedGroup gang) {
-    return culpritIn(gang).filter(Culprit::isPaused).isPresent();
+    return !strandedIn(gang).isEmpty()
+        && gang.strandedWithout(member -> failing.of(member).filter(failure -> failure.paused() == null).isPresent()).isEmpty();
   }
 
   /** Must be called before the stranded members of a gang are evicted. */
@@ -155,7 +158,8 @@ final class StalledGangs {
     affected.addAll(claimants.keySet());
     affected.stream().map(PodGroupIndex.of(handle)::withId).filter(Objects::nonNull).forEach(onChange);
     if (handle.planning().isRunning()) {
-      yielding.review(() -> otherJobs().stream().limit(MOST_JOBS_IN_A_REVIEW).anyMatch(job -> waiting.wouldStart(job, goneWith(List.of()))));
+      yielding
+          .review(() -> otherJobs().stream().limit(MOST_JOBS_IN_A_REVIEW).anyMatch(job -> waiting.wouldStart(job, goneWith(List.of()))));
     }
   }
 
@@ -182,13 +186,12 @@ final class StalledGangs {
     claimants.values().forEach(claimant -> known.add(claimant.key));
     List<PodInfo> all = otherJobs().stream()
         .filter(job -> !(handle.podGroups().of(job) instanceof IndexedGroup gang && stalled.contains(gang.id()))).toList();
+    List<PodInfo> untried = all.stream().filter(job -> !tried.contains(waiting.keyOf(job))).limit(MOST_JOBS_IN_A_REVIEW).toList();
+    untried.forEach(job -> tried.add(waiting.keyOf(job)));
     if (all.stream().map(waiting::keyOf).allMatch(tried::contains)) {
       tried.clear();
     }
-    List<PodInfo> next = Stream.concat(all.stream().filter(job -> known.contains(waiting.keyOf(job))),
-        all.stream().filter(job -> !tried.contains(waiting.keyOf(job))).limit(MOST_JOBS_IN_A_REVIEW)).distinct().toList();
-    next.forEach(job -> tried.add(waiting.keyOf(job)));
-    return next;
+    return Stream.concat(all.stream().filter(job -> known.contains(waiting.keyOf(job))), untried.stream()).distinct().toList();
   }
 
   private List<PodInfo> otherJobs() {

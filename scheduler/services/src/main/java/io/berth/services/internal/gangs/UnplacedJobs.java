@@ -52,6 +52,7 @@ final class UnplacedJobs {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
     List<PodInfo> needed = gang == null ? List.of(job) : gang.neededWith(job);
     return !needed.isEmpty() && LoopFailures.forJob("the search for a start", job,
-        () -> StartCheck.withoutVictims(handle, needed, gang, TrialView.REAL.assuming(Assumption.NO_PAUSES).without(gone)).isSuccess(), () -> false);
+        () -> StartCheck.withoutVictims(handle, needed, gang, TrialView.REAL.assuming(Assumption.NO_PAUSES).without(gone)).isSuccess(),
+        () -> false);
   }
 }

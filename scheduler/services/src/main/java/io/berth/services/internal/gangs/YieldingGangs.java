@@ -72,8 +72,9 @@ final class YieldingGangs {
   }
 
   private void close(Yield entry) {
-    index().setHold(entry.gang, "its last pods could not start (" + entry.reason + "), so it takes only room that no other job waits for until "
-        + entry.until + "; correct the cause that their events name");
+    index().setHold(entry.gang,
+        "its last pods could not start (" + entry.reason + "), so it takes only room that no other job waits for until "
+            + entry.until + "; correct the cause that their events name");
   }
 
   private PodGroupIndex index() {

@@ -190,7 +190,8 @@ final class JobLogReading {
     Duration interval = intervals.duration(row);
     String text = "\"" + row.text(CHECKPOINT_INTERVAL) + "\"";
     if (!interval.isZero() && lacksUnit(row, CHECKPOINT_INTERVAL)) {
-      row.wrong(CHECKPOINT_INTERVAL, text + " may be seconds, or training steps", "write it like 30m, or name the column checkpoint_interval_s");
+      row.wrong(CHECKPOINT_INTERVAL, text + " may be seconds, or training steps",
+          "write it like 30m, or name the column checkpoint_interval_s");
     } else if (!interval.isZero() && interval.compareTo(LoggedJobs.SHORTEST_CHECKPOINT_INTERVAL) < 0) {
       row.wrong(CHECKPOINT_INTERVAL, text + " is less than a minute", "write at least 1m");
     }
