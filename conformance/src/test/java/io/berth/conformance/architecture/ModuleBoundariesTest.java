@@ -83,7 +83,7 @@ final class ModuleBoundariesTest {
           "scenario-runner", "scheduler", "testkit", "whatif")),
       entry("io.berth.services.internal.room", Set.of(
           "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
-          "scheduler", "testkit")),
+          "scheduler")),
       entry("io.berth.services.internal.state", Set.of("conformance", "plugin-opsche", "plugin-queues", "scheduler", "whatif")),
       entry("io.berth.services.internal.victims", Set.of("plugin-defaultpreemption", "plugin-queues", "whatif")),
       entry("io.berth.services.internal.volumes", Set.of("plugin-opsche", "plugins-default")),

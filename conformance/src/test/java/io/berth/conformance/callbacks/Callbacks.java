@@ -32,7 +32,8 @@ final class Callbacks {
 
   /** Only the user's own plugin or program calls these, directly or through a helper. */
   private static final Set<String> CALLED_BY_USER = Set.of("PreemptionEvaluator.PossibleVictims", "DeviceClassLister",
-      "PreemptorEligibility.and", "VictimEligibility.and", "VictimOrder.then", "EffectiveRequests.name", "SchedulerSettings");
+      "PreemptorEligibility.and", "VictimEligibility.and", "VictimOrder.then", "EffectiveRequests.name", "SchedulerSettings",
+      "Solver.solveNow");
 
   private Callbacks() {}
 

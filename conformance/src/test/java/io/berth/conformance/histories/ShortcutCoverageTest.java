@@ -149,8 +149,8 @@ final class ShortcutCoverageTest {
   /** Returns the class and line of each call that makes a comparison. An audit runs later, so only its class is known then. */
   private static Set<String> comparisons() {
     return new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
-        .importPackages("io.berth.framework", "io.berth.scheduler", "io.berth.resize", "io.berth.preemption", "io.berth.dynamicresources",
-            "io.berth.opsche")
+        .importPackages("io.berth.framework", "io.berth.scheduler", "io.berth.services", "io.berth.queues", "io.berth.resize",
+            "io.berth.preemption", "io.berth.dynamicresources", "io.berth.opsche")
         .get(ShortcutCheck.class).getMethodCallsToSelf().stream()
         .filter(call -> Set.of("run", "expectSame", "addAudit").contains(call.getName()))
         .filter(call -> !call.getOriginOwner().isEquivalentTo(ShortcutCheck.class))
