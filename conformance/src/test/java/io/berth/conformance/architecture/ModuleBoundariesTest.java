@@ -25,6 +25,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.berth.conformance.compatibility.MavenModule;
 import io.berth.framework.Plugin;
 import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.usage.CountedResource;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -272,11 +273,15 @@ final class ModuleBoundariesTest {
         .flatMap(type -> type.getMethods().stream()).anyMatch(method -> method.getName().equals(member.getName()));
   }
 
-  /** A plugin without the marker would silently be treated as a user's. The testkit's fakes stand in for users' plugins. */
+  /**
+   * A plugin without the marker would silently be treated as a user's. The testkit's fakes stand in for users' plugins. A counted resource
+   * is a user's plugin, and needs the checks for those, such as whether a moved pod keeps its licence.
+   */
   @ArchTest
   static void everyPluginOfALibraryIsMarkedAsBuiltIn(JavaClasses classes) {
     Stream<String> unmarked = classes.that(not(inModules("testkit", "examples", "conformance", "benchmarks"))).stream()
         .filter(type -> !type.isInterface() && type.isAssignableTo(Plugin.class) && !type.isAssignableTo(BuiltInPlugin.class))
+        .filter(type -> !type.isAssignableTo(CountedResource.class))
         .map(JavaClass::getName);
     assertThat(unmarked).containsExactly("io.berth.whatif.internal.engine.LoopGuard$Gate");
   }
