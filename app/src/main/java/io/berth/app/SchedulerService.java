@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * try (var client = new KubernetesClientBuilder().build();
  *     var service = SchedulerService.start(client, profile())) {
+ *   Runtime.getRuntime().addShutdownHook(new Thread(service::close));
  *   service.ended().toCompletableFuture().join();
  * }
  * }</pre>

@@ -32,6 +32,7 @@ public final class FourParts {
   public static void main(String[] args) throws UnusableException {
     try (var client = new KubernetesClientBuilder().build();
         var service = SchedulerService.start(client, profile())) {
+      Runtime.getRuntime().addShutdownHook(new Thread(service::close));
       service.ended().toCompletableFuture().join();
     }
   }

@@ -46,8 +46,9 @@ public final class OutcomeAssert extends AbstractAssert<OutcomeAssert, Outcome> 
   /** The pod waits, and the message of its condition contains each of these. For a held pod, that of its last attempt will do. */
   public OutcomeAssert isPendingBecause(String... words) {
     isPending();
+    boolean hasMessage = actual.sights().stream().anyMatch(sight -> !sight.message().isEmpty());
     return holds(
-        "to wait because of " + List.of(words),
+        "to wait because of " + List.of(words) + (hasMessage ? "" : " (it has no message yet; with queues, let ten seconds pass)"),
         sight -> Stream.of(sight.message(), sight.lastAttempt()).anyMatch(message -> Stream.of(words).allMatch(message::contains)));
   }
 

@@ -7,6 +7,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.VictimEligibility;
@@ -15,6 +16,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.scenario.ScenarioAssertions;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
 import java.time.Instant;
@@ -64,6 +66,15 @@ class RuleReasonsScenarioTest {
         .then(stage -> assertThat(List.of("fix-0", "fix-1"))
             .allSatisfy(pod -> assertThat(message(stage, pod)).contains("limit").doesNotContain(REASON)))
         .run();
+  }
+
+  @Test
+  void anAssertionSaysThatAPodHasNoMessageYet() {
+    Scenario scenario = cluster(FOR_EVER).using(FairShare.NAME, FairShare.factory()).with(KaiQueue.of("ci", ""))
+        .running(job("nightly", "ci").cpu("64").on("n1")).arrives(job("fix", "ci"))
+        .then(stage -> ScenarioAssertions.assertThat(stage.pod("fix")).isPendingBecause("Insufficient cpu"));
+
+    assertThatThrownBy(scenario::run).hasMessageContaining("it has no message yet");
   }
 
   @Test
