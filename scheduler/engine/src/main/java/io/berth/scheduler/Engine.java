@@ -374,7 +374,12 @@ final class Engine {
       watchdog.start();
       parts.work().warnTo(LoggerFactory.getLogger(Scheduler.class)::warn);
     }
-    watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler);
+    try {
+      watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler);
+    } catch (RuntimeException e) {
+      parts.health().watchesNotOpened(e);
+      throw e;
+    }
   }
 
   /** Runs one cycle if one may begin. */

@@ -65,6 +65,7 @@ public final class FitCheck implements AutoCloseable {
   /** Enough for a chain of owners, each of a new kind. */
   private static final int MAX_REPEATS = 5;
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration HEALTH_POLL = Duration.ofMillis(100);
   private static final Set<String> DECISIVE_CALLBACKS =
       Set.of(PluginExceptions.EVENT_HANDLER, PluginExceptions.EVICTION_RULE, PluginExceptions.TRIAL_STEP,
           PluginExceptions.SNAPSHOT_LISTENER);
@@ -137,7 +138,7 @@ public final class FitCheck implements AutoCloseable {
   public FitAnswer ask(FitQuestion question) throws InterruptedException {
     long start = System.nanoTime();
     long limit = TimeUnit.NANOSECONDS.convert(question.timeLimit);
-    if (!listedOrClosed.await(limit, TimeUnit.NANOSECONDS)) {
+    if (!awaitLists(limit)) {
       throw new FitCheckException("the fit check is not in sync: " + notReadyReason().orElse("its plugins are starting"), null);
     }
     var answer = new CompletableFuture<FitAnswer>();
@@ -258,14 +259,24 @@ public final class FitCheck implements AutoCloseable {
   /** Waits until loaded objects are read, so that reading them does not count against the first question's time limit. */
   private FitCheck awaitLists() {
     try {
-      boolean listed = false;
-      while (!listed && scheduler.healthy()) {
-        listed = listedOrClosed.await(1, TimeUnit.SECONDS);
-      }
+      awaitLists(Long.MAX_VALUE);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the first question throws it
     }
     return this;
+  }
+
+  /** Returns whether the first lists have arrived in time, or the check is closed. A check that is broken will never get them. */
+  private boolean awaitLists(long nanos) throws InterruptedException {
+    long start = System.nanoTime();
+    long left = nanos;
+    while (!listedOrClosed.await(Math.min(left, HEALTH_POLL.toNanos()), TimeUnit.NANOSECONDS)) {
+      left = nanos - (System.nanoTime() - start);
+      if (left <= 0 || !scheduler.healthy()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** A builder of checks. Give it the profiles and gates of the scheduler that will place the pods. Not thread-safe. */
@@ -317,7 +328,8 @@ public final class FitCheck implements AutoCloseable {
     /**
      * Returns a check that follows a cluster, without waiting for its first lists.
      *
-     * @param cluster such as {@code Fabric8Cluster.of(client)}, or {@code InformerEvents} over the application's informers
+     * @param cluster such as {@code Fabric8Cluster.of(client)}, or {@code InformerEvents} over the application's informers. It is called on
+     *     the check's thread, so it cannot be the cluster of a scenario; use {@link #load} there
      * @throws IllegalArgumentException if there is no profile, or a profile is invalid
      */
     public FitCheck follow(ClusterEvents cluster) {

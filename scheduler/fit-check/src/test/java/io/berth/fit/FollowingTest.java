@@ -8,6 +8,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.priorityClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
@@ -47,6 +48,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -139,6 +141,23 @@ final class FollowingTest {
       assertThat(check.ask(ROOM).fitting()).isZero();
       assertThat(check.notReadyReason()).isEmpty();
     }
+  }
+
+  @Test
+  void aClusterInVirtualTimeIsRefusedWithTheCause() {
+    var time = VirtualTime.create();
+    var virtual = InMemoryCluster.builder(time, time.executor()).build();
+    var failure = new AtomicReference<Throwable>();
+    time.executor().execute(() -> {
+      try (var check = FitCheck.builder().profile(DefaultProfile.profile()).follow(virtual)) {
+        failure.set(catchThrowable(() -> check.ask(ROOM.withTimeLimit(Duration.ofMinutes(1)))));
+      }
+    });
+
+    time.run();
+
+    assertThat(failure.get()).isInstanceOf(FitCheckException.class)
+        .hasMessageContainingAll("the watches could not be opened", "virtual time belongs to thread");
   }
 
   @Test

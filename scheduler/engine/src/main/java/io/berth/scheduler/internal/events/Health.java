@@ -46,6 +46,11 @@ public final class Health {
     problem = "plugin " + plugin + " failed to start: " + cause;
   }
 
+  /** Records that the cluster has thrown an exception instead of opening a watch. The watches are not opened a second time. */
+  public void watchesNotOpened(Exception cause) {
+    problem = "the watches could not be opened: " + cause;
+  }
+
   /** Returns what has kept all cycles from running for long, or {@code null}. Unlike a problem, it may end. */
   public @Nullable String stall() {
     return stall;
