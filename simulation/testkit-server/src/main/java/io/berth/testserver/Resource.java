@@ -39,7 +39,7 @@ final class Resource<T extends HasMetadata> {
   MockResponse answer(ApiRequest request, boolean isWebSocket) {
     String part = request.name().isEmpty() ? "collection" : request.subresource().isEmpty() ? "object" : request.subresource();
     String verb = request.method() + " " + (kind.equals(ResourceKind.PODS) ? part.replace("resize", "object") : part);
-    if (!request.parameter("dryRun").isEmpty() && !verb.equals("PUT object")) {
+    if (isDryRun(request, verb) && !verb.equals("PUT object")) {
       throw ApiException.badRequest("the test server has dry runs only for updates");
     }
     return switch (verb) {
@@ -54,6 +54,12 @@ final class Resource<T extends HasMetadata> {
       case "POST eviction" -> evict(request);
       default -> throw new ApiException(405, "MethodNotAllowed", "the test server has no " + verb + " for " + kind);
     };
+  }
+
+  /** A deletion or an eviction may also ask for a dry run in its options. */
+  private static boolean isDryRun(ApiRequest request, String verb) {
+    return !request.parameter("dryRun").isEmpty() || (verb.startsWith("DELETE") && !request.json().path("dryRun").isEmpty())
+        || (verb.equals("POST eviction") && !request.json().at("/deleteOptions/dryRun").isEmpty());
   }
 
   private MockResponse list(ApiRequest request) {

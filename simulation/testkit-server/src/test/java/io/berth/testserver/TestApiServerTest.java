@@ -10,11 +10,13 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -162,6 +164,19 @@ final class TestApiServerTest {
 
     assertThat(client.pods().withName("web").waitUntilCondition(Objects::isNull, 1, TimeUnit.MINUTES)).isNull();
     assertThat(cluster.pod("db").getMetadata().getDeletionTimestamp()).isNull();
+  }
+
+  @Test
+  void aDryRunOfAnEvictionOrDeletionIsRefusedAndLeavesThePod() {
+    cluster.create(pod("web").obj());
+    var web = client.pods().withName("web");
+    var eviction = new EvictionBuilder().withNewMetadata().withName("web").withNamespace("default").endMetadata()
+        .withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build()).build();
+
+    assertThatThrownBy(() -> web.evict(eviction)).hasMessageContaining("dry runs only for updates");
+    assertThatThrownBy(() -> web.dryRun().delete()).hasMessageContaining("dry runs only for updates");
+
+    assertThat(cluster.pod("web")).isNotNull();
   }
 
   @Test
