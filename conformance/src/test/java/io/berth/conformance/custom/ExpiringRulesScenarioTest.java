@@ -10,6 +10,7 @@ import static java.time.Duration.ofSeconds;
 import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.GpuCluster;
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
@@ -146,6 +147,29 @@ final class ExpiringRulesScenarioTest {
   void anEndThatMovesOnIsFollowed(Remedy remedy) {
     Function<Instant, Duration> protection = now -> ofSeconds(now.isBefore(start.plusSeconds(70)) ? 70 : 140);
     evictsAfter(ofSeconds(140), remedy, withRule(remedy, (now, victim) -> refusedFor(protection.apply(now), now)));
+  }
+
+  /** Equal pods share one search, so the rule may be asked only for the first of them. */
+  @ParameterizedTest
+  @EnumSource(names = {"PREEMPTION", "PREEMPTION_IN_QUEUE", "PREEMPTION_AT_LIMIT", "RECLAIM"})
+  void aPodEvictsInTimeAfterAnEqualPodIsDeleted(Remedy remedy) {
+    PreemptionRules rules =
+        PreemptionRules.UPSTREAM.andVictim(VictimEligibility.byTime(now -> (pod, victim, node) -> refusedFor(ofSeconds(100), now)));
+    withLambdas(remedy, rules).arrives(pod("equal").cpu("4").priority(90).priorityClassName("urgent").label(GpuCluster.QUEUE, "a"))
+        .after(ofSeconds(50)).when("the first pod is deleted", stage -> stage.delete("urgent0"))
+        .after(ofSeconds(49)).then(Remedy::evictedNothing)
+        .after(ofSeconds(12)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(1)).run();
+  }
+
+  @Test
+  void aPodWithoutAQueuePreemptsInTimeBesideQueues() {
+    VictimEligibility rule = VictimEligibility.byTime(now -> (pod, victim, node) -> refusedFor(ofSeconds(100), now));
+    GpuCluster.withPlugins(Scenario.withNodes(node("n1").cpu("4"))).inThisOrderOnly().without(DefaultPreemption.NAME)
+        .using(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, PreemptionRules.UPSTREAM.andVictim(rule)))
+        .running(pod("low").cpu("4").priority(1).on("n1")).after(ofMinutes(20))
+        .when("the time is taken", stage -> start = stage.world().time().now()).arrives(pod("urgent").cpu("4").priority(90))
+        .after(ofSeconds(99)).then(Remedy::evictedNothing)
+        .after(ofSeconds(3)).then(stage -> assertThat(Remedy.victims(stage)).containsExactly("low")).run();
   }
 
   /** A gang needs two victims, so the first end does not suffice. */
