@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Writes inputs of any size. Each method returns the arguments of {@code berth simulate} and a part of the right answer. */
-record Inputs(Path folder) {
+record Inputs(Path folder, long seed) {
   private static final int REPLICAS = 50;
   private static final int APPS_PER_NAMESPACE = 20;
 
@@ -241,7 +241,7 @@ record Inputs(Path folder) {
     int[] sizes = {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 2, 4, 4, 4, 8, 8, 16};
     int longestRun = 4 * 3600;
     double meanGap = IntStream.of(sizes).average().orElseThrow() * longestRun / 2 / (0.6 * 256);
-    var random = new Random(1);
+    var random = new Random(seed);
     List<String> lines = new ArrayList<>(List.of("submit,team,gpus,run_time\n"));
     long submit = 0;
     int pods = 0;

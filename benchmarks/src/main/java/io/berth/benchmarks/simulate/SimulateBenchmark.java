@@ -30,7 +30,7 @@ public final class SimulateBenchmark {
   private SimulateBenchmark(String berth, String release, Path folder) {
     this.berth = berth;
     this.release = release;
-    inputs = new Inputs(folder);
+    inputs = new Inputs(folder, 1);
   }
 
   /** Takes the path of the {@code berth} script, a release's folder and the measurements; exits with 1 if a limit is exceeded. */

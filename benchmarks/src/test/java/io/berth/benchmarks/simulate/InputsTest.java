@@ -22,7 +22,7 @@ class InputsTest {
   private final Inputs inputs;
 
   InputsTest(@TempDir Path folder) {
-    inputs = new Inputs(folder);
+    inputs = new Inputs(folder, 1);
   }
 
   /** Runs the case, checks its answer, and returns the bytes allocated, which measure work whatever the load of the machine. */
