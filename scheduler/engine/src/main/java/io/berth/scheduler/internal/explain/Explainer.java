@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Makes an {@link Explanation}. A placed pod is taken off its node meanwhile, indexes included, and put back exactly. */
 public final class Explainer {
@@ -27,6 +28,9 @@ public final class Explainer {
   private final SnapshotFeed snapshots;
   private final ProfileRunner profile;
   private final PluginByPlugin plugins;
+
+  /** The verdicts of a node, which its successors share while theirs are equal. */
+  private record NodeVerdicts(Map<String, Status> ofFilters, List<Explanation.Verdict> all, boolean fits) {}
 
   /**
    * Explains by one profile.
@@ -82,12 +86,19 @@ public final class Explainer {
   private Explanation explain(Supplier<CycleState> states, PodInfo pod, String nodeName, ClusterSnapshot snapshot) {
     CycleState state = states.get();
     Map<String, PreFilterDecision> preFilter = plugins.preFilter(state, pod, snapshot);
-    List<List<Explanation.Verdict>> verdicts = new ArrayList<>();
+    List<NodeVerdicts> verdicts = new ArrayList<>();
     List<NodeInfo> fitting = new ArrayList<>();
+    PluginByPlugin.Filters filters = plugins.filters(state, pod, preFilter);
+    boolean namesNodes = preFilter.values().stream().anyMatch(PreFilterDecision.Only.class::isInstance);
+    NodeVerdicts latest = null;
     for (NodeInfo node : snapshot.nodes()) {
-      List<Explanation.Verdict> ofNode = verdicts(state, pod, node, preFilter);
-      verdicts.add(ofNode);
-      if (ofNode.stream().allMatch(Explainer::noObjection)) {
+      Map<String, Status> answers = filters.on(node);
+      if (latest == null || namesNodes || !latest.ofFilters.equals(answers)) {
+        List<Explanation.Verdict> ofNode = verdicts(answers, node, preFilter);
+        latest = new NodeVerdicts(answers, List.copyOf(ofNode), ofNode.stream().allMatch(Explainer::noObjection));
+      }
+      verdicts.add(latest);
+      if (latest.fits) {
         fitting.add(node);
       }
     }
@@ -96,10 +107,11 @@ public final class Explainer {
     for (int i = 0; i < verdicts.size(); i++) {
       String name = snapshot.nodes().get(i).name();
       NodeScorer.Scored scored = scorer.of(name);
-      if (verdicts.get(i).stream().allMatch(Explainer::noObjection)) {
-        verdicts.get(i).addAll(scored.reasons());
+      List<Explanation.Verdict> ofNode = verdicts.get(i).all;
+      if (verdicts.get(i).fits && !scored.reasons().isEmpty()) {
+        ofNode = Stream.concat(ofNode.stream(), scored.reasons().stream()).toList();
       }
-      nodes.add(new Explanation.NodeExplanation(name, verdicts.get(i), scored.scores(), scored.total()));
+      nodes.add(new Explanation.NodeExplanation(name, ofNode, scored.scores(), scored.total()));
     }
     String message = fitting.isEmpty() ? DryRun.message(profile, states.get(), pod, snapshot) : null;
     return new Explanation(pod, nodeName.isEmpty() ? null : nodeName, ofThePod(preFilter), nodes, message);
@@ -120,10 +132,9 @@ public final class Explainer {
     return verdicts;
   }
 
-  private List<Explanation.Verdict> verdicts(
-      CycleState state, PodInfo pod, NodeInfo node, Map<String, PreFilterDecision> preFilter) {
+  private static List<Explanation.Verdict> verdicts(
+      Map<String, Status> filters, NodeInfo node, Map<String, PreFilterDecision> preFilter) {
     List<Explanation.Verdict> verdicts = new ArrayList<>();
-    Map<String, Status> filters = plugins.filter(state, pod, node, preFilter);
     preFilter.forEach(
         (plugin, decision) -> {
           if (decision instanceof PreFilterDecision.Only only && !only.names().contains(node.name())) {

@@ -13,6 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,45 +58,83 @@ public final class PluginByPlugin {
     return decisions;
   }
 
-  /**
-   * What each Filter plugin says of the node, by its name: skip when its PreFilter had nothing to do, and its objection when its
-   * PreFilter turned the pod down.
-   */
-  public Map<String, Status> filter(
-      CycleState state, PodInfo pod, NodeInfo node, Map<String, PreFilterDecision> preFilter) {
-    Map<String, Status> verdicts = new LinkedHashMap<>();
-    List<PodInfo> nominated = nominated(pod, node);
-    boolean isAlone = nominated.isEmpty() && room.laterNominees(pod, node).isEmpty();
-    for (FilterPlugin plugin : plugins.filter) {
-      PreFilterDecision decision = preFilter.get(plugin.name());
-      if (decision instanceof PreFilterDecision.Skip) {
-        verdicts.put(plugin.name(), Status.SKIP);
-      } else if (decision instanceof PreFilterDecision.Reject reject) {
-        verdicts.put(plugin.name(), reject.status());
-      } else {
-        Status status = isAlone ? Status.SUCCESS : beside(nominated, plugin, state, pod, node);
-        verdicts.put(plugin.name(), status.isSuccess() ? ask(plugin, state, pod, node) : status);
+  /** Returns the Filter plugins for a pod whose state has passed {@link #preFilter}. */
+  public Filters filters(CycleState state, PodInfo pod, Map<String, PreFilterDecision> preFilter) {
+    return new Filters(state, pod, preFilter);
+  }
+
+  /** The Filter plugins, asked about one pod on one node after the other. */
+  public final class Filters {
+    private final CycleState state;
+    private final PodInfo pod;
+    private final List<FilterPlugin> asked = new ArrayList<>();
+    private final JobHoldFilter jobHolds = new JobHoldFilter(room, extensions, nominator);
+
+    /** All plugins in their order, with the verdicts that hold for every node. */
+    private final Map<String, Status> ofPod = new LinkedHashMap<>();
+
+    private Status[] latestAnswers = {};
+    private Map<String, Status> latest = Map.of();
+    private boolean latestFits;
+
+    private Filters(CycleState state, PodInfo pod, Map<String, PreFilterDecision> preFilter) {
+      this.state = state;
+      this.pod = pod;
+      for (FilterPlugin plugin : plugins.filter) {
+        PreFilterDecision decision = preFilter.get(plugin.name());
+        ofPod.put(plugin.name(), decision instanceof PreFilterDecision.Reject reject ? reject.status() : Status.SKIP);
+        if (!(decision instanceof PreFilterDecision.Skip) && !(decision instanceof PreFilterDecision.Reject)) {
+          asked.add(plugin);
+        }
       }
+      keep(new Status[0]);
     }
-    verdicts.remove(ResizeRunner.PLUGIN);
-    RoomHold domain = room.domainHold(state, pod, node);
-    if (domain != null) {
-      verdicts.put(domain.plugin(), room.domainRejection(domain, pod));
-    }
-    if (verdicts.values().stream().allMatch(status -> status.isSuccess() || status.isSkip())) {
-      Status held = new JobHoldFilter(room, extensions, nominator).test(state, pod, node,
-          (then, changed) -> plugins.filter.stream().filter(plugin -> verdicts.getOrDefault(plugin.name(), Status.SKIP).isSuccess())
+
+    /**
+     * What each plugin says of the node, by its name: skip when its PreFilter had nothing to do, and its objection when its PreFilter
+     * turned the pod down. Successive nodes with equal verdicts get the same map, which must not be changed.
+     */
+    public Map<String, Status> on(NodeInfo node) {
+      List<PodInfo> nominated = nominated(pod, node);
+      boolean isAlone = nominated.isEmpty() && room.laterNominees(pod, node).isEmpty();
+      Status[] answers = new Status[asked.size()];
+      for (int i = 0; i < answers.length; i++) {
+        Status status = isAlone ? Status.SUCCESS : beside(nominated, asked.get(i), state, pod, node);
+        answers[i] = status.isSuccess() ? answer(asked.get(i), state, pod, node) : status;
+      }
+      if (!Arrays.equals(answers, latestAnswers)) {
+        keep(answers);
+      }
+      RoomHold domain = room.domainHold(state, pod, node);
+      if (domain != null) {
+        return latestWith(domain.plugin(), room.domainRejection(domain, pod));
+      }
+      Status held = !latestFits ? Status.SUCCESS : jobHolds.test(state, pod, node,
+          (then, changed) -> plugins.filter.stream().filter(plugin -> latest.getOrDefault(plugin.name(), Status.SKIP).isSuccess())
               .map(plugin -> ask(plugin, then, pod, changed)).filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS));
-      if (held.plugin() != null && !held.isSuccess()) {
-        verdicts.put(held.plugin(), held);
-      }
+      return held.plugin() != null && !held.isSuccess() ? latestWith(held.plugin(), held) : latest;
     }
-    return verdicts;
+
+    private void keep(Status[] answers) {
+      latestAnswers = answers;
+      latest = new LinkedHashMap<>(ofPod);
+      for (int i = 0; i < answers.length; i++) {
+        latest.put(asked.get(i).name(), answers[i].equals(Status.SUCCESS) ? answers[i].withPlugin(asked.get(i).name()) : answers[i]);
+      }
+      latest.remove(ResizeRunner.PLUGIN);
+      latestFits = latest.values().stream().allMatch(status -> status.isSuccess() || status.isSkip());
+    }
+
+    private Map<String, Status> latestWith(String plugin, Status status) {
+      Map<String, Status> verdicts = new LinkedHashMap<>(latest);
+      verdicts.put(plugin, status);
+      return verdicts;
+    }
   }
 
   /** Returns the causes for which Filter plugins reject the node, each preceded by the name of its plugin. */
   public List<String> causes(CycleState state, PodInfo pod, NodeInfo node, Map<String, PreFilterDecision> preFilter) {
-    Map<String, Status> verdicts = filter(state, pod, node, preFilter);
+    Map<String, Status> verdicts = filters(state, pod, preFilter).on(node);
     List<String> causes = new ArrayList<>();
     for (FilterPlugin plugin : plugins.filter) {
       Status verdict = verdicts.getOrDefault(plugin.name(), Status.SKIP);
@@ -148,8 +187,14 @@ public final class PluginByPlugin {
   }
 
   private static Status ask(FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
+    return answer(plugin, state, pod, node).withPlugin(plugin.name());
+  }
+
+  /** A plain success stays the constant, so that the answers for two nodes are quick to compare. */
+  private static Status answer(FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
     try {
-      return PluginFailure.answer(plugin.filter(state, pod, node)).withPlugin(plugin.name());
+      Status status = PluginFailure.answer(plugin.filter(state, pod, node));
+      return status.isSuccess() && status.reasons().isEmpty() ? Status.SUCCESS : status.withPlugin(plugin.name());
     } catch (Exception e) {
       return PluginFailure.of(plugin.name(), e).withPlugin(plugin.name());
     }

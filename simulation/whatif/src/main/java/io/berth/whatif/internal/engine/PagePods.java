@@ -107,6 +107,11 @@ final class PagePods implements Verdicts {
   }
 
   @Override
+  public int cyclesDue() {
+    return world.explanations().activePods();
+  }
+
+  @Override
   public boolean isNamed(int index) {
     Pod pod = names.isEmpty() ? null : pod(index);
     return pod != null && isNamed(pod);

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.framework.PodWait;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
+import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.internal.report.Caveats;
@@ -33,6 +34,11 @@ public final class PodExplanations {
   /** Returns the scores of the nodes that fit a pending pod. */
   public Optional<NodeRanking> rank(String key) {
     return assembly.scheduler().rank(key);
+  }
+
+  /** Returns the number of pods in the active queue. */
+  int activePods() {
+    return assembly.scheduler().queue().count(PendingPod.Place.ACTIVE);
   }
 
   /** Returns why the pod is blocked, if plugins block it. */

@@ -8,6 +8,7 @@ import io.berth.whatif.internal.page.Explanations.Row;
 import io.berth.whatif.internal.report.ExplanationText;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,13 @@ final class ExplanationTexts {
     var counts = new LinkedHashMap<Integer, List<String>>();
     var fitting = new ArrayList<NodeExplanation>();
     var rejected = new ArrayList<NodeExplanation>();
+    record Alike(List<String> names, boolean fit) {}
+    Map<List<Explanation.Verdict>, Alike> byVerdicts = new IdentityHashMap<>(); // the scheduler gives most nodes the same list
     for (NodeExplanation node : explanation.nodes()) {
-      counts.computeIfAbsent(verdicts(node), v -> new ArrayList<>()).add(node.nodeName());
-      (node.fits() ? fitting : rejected).add(node);
+      Alike alike = byVerdicts.computeIfAbsent(node.verdicts(),
+          unused -> new Alike(counts.computeIfAbsent(verdicts(node), v -> new ArrayList<>()), node.fits()));
+      alike.names.add(node.nodeName());
+      (alike.fit ? fitting : rejected).add(node);
     }
     Comparator<NodeExplanation> best = Comparator.comparingLong(NodeExplanation::total).reversed();
     fitting.sort(best);

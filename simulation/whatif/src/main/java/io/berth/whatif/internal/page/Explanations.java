@@ -133,7 +133,7 @@ public final class Explanations {
     finish(subject, "");
     cycles.put(subject, number);
     waiting.add(subject);
-    if (placed.takesNext(most()) || source.isNamed(subject)) {
+    if (placed.takesNext(most(), source.cyclesDue()) || source.isNamed(subject)) {
       if (open.size() >= Math.max(2, NODES_UNDER_WAY / Math.max(1, nodes))) {
         finish(open.keySet().iterator().next(), "");
       }
@@ -157,7 +157,7 @@ public final class Explanations {
     }
     if (open.containsKey(subject)) {
       finish(subject, "");
-    } else if (source.isNamed(subject) || failed.takesNext(most())) {
+    } else if (source.isNamed(subject) || failed.takesNext(most(), 0)) {
       ask(subject).ifPresent(answer -> keep(subject, answer, ""));
     }
     thinnable.remove(subject);

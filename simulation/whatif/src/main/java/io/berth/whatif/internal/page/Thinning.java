@@ -10,7 +10,6 @@ final class Thinning {
 
   private final LongConsumer thinner;
   private long seen;
-  private long taken;
   private long every = 1;
 
   /**
@@ -26,21 +25,15 @@ final class Thinning {
    * Whether the next one is taken.
    *
    * @param most how many may be taken before there are too many, at least 1
+   * @param coming how many more are certain to follow, so that none is taken only to be dropped later
    */
-  boolean takesNext(long most) {
-    if (seen++ % every != 0) {
-      return false;
-    }
-    if (taken >= most) {
-      taken = (taken + 1) / 2;
+  boolean takesNext(long most, long coming) {
+    long number = seen++;
+    while ((number + coming) / every >= most) {
       every *= 2;
       thinner.accept(every);
-      if ((seen - 1) % every != 0) {
-        return false;
-      }
     }
-    taken++;
-    return true;
+    return number % every == 0;
   }
 
   /** The number of the one that was asked for last, from 0. */

@@ -21,6 +21,11 @@ public interface Verdicts {
     return false;
   }
 
+  /** Returns the number of pods that are ready for a cycle. */
+  default int cyclesDue() {
+    return 0;
+  }
+
   /** Returns why the explained cycle took this node, although another has a higher score. */
   default String whyNotBest(Explanation explanation, String chosen) {
     return "";

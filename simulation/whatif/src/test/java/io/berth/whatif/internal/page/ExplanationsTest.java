@@ -116,6 +116,33 @@ class ExplanationsTest {
     assertThat(explanations.coverage()).isEqualTo(new Explanations.Coverage(1000, 63));
   }
 
+  @Test
+  void cyclesThatAreKnownToComeGiveTheSameSampleWithoutAskingInVain() {
+    List<Integer> asked = new ArrayList<>();
+    Explanation explanation = explanation(2);
+    int[] due = {1000};
+    var explanations = new Explanations(new Verdicts() {
+      @Override
+      public Optional<Explanation> explain(int pod) {
+        asked.add(pod);
+        return Optional.of(explanation);
+      }
+
+      @Override
+      public int cyclesDue() {
+        return due[0];
+      }
+    });
+    IntStream.range(0, 10_000).forEach(node -> explanations.hear(moment(What.NODE_JOINED, node, 0), ""));
+    for (int pod = 0; pod < 1000; pod++) {
+      due[0]--;
+      explanations.hear(moment(What.CYCLE, pod, 1), "");
+      explanations.hear(moment(What.BOUND, pod, 0), "n0");
+    }
+
+    assertThat(explanations.all().keySet()).hasSize(63).allMatch(pod -> pod % 16 == 0).containsExactlyElementsOf(asked);
+  }
+
   /** Names pod 777 and those from 2000 on, and gives a cause for each rejection on node n1. */
   private static Explanations withNamedPod(int nodes, List<Integer> askedForCauses) {
     Explanation explanation = explanation(nodes);
