@@ -19,6 +19,11 @@ final class SchedulerInternals implements SchedulerAccess {
   }
 
   @Override
+  public boolean hasPodGroupSources(Scheduler scheduler) {
+    return scheduler.engine().parts().podGroups().hasSources();
+  }
+
+  @Override
   public DryRunScheduler dryRun(Scheduler scheduler) {
     return new DryRun(scheduler);
   }

@@ -57,7 +57,8 @@ public final class SchedulerInvariants {
     if (engine.cycle().isOccupied()) {
       found.add("a cycle is under way");
     }
-    for (QueueEntry entry : engine.queue().view().entries()) {
+    boolean anyIsDue = engine.queue().view().count(QueuePlace.ACTIVE) + engine.queue().view().count(QueuePlace.IN_FLIGHT) > 0;
+    for (QueueEntry entry : anyIsDue ? engine.queue().view().entries() : List.<QueueEntry>of()) {
       if (entry.place() == QueuePlace.ACTIVE || entry.place() == QueuePlace.IN_FLIGHT) {
         found.add("pod " + entry.pod().key() + " is " + entry.place());
       }

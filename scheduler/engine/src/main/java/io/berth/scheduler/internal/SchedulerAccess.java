@@ -21,6 +21,9 @@ public interface SchedulerAccess {
   /** Has a scheduler with its own threads read the time from this clock. */
   void setClock(SchedulerBuilder builder, InstantSource clock);
 
+  /** Returns whether any profile has a plugin that puts pods into groups. */
+  boolean hasPodGroupSources(Scheduler scheduler);
+
   /** Takes over a scheduler that has not started. Any thread. */
   DryRunScheduler dryRun(Scheduler scheduler);
 }

@@ -26,6 +26,7 @@ public final class RejectionKinds {
   private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
   private final Map<String, PreFilterPlugin> devicesByProfile = new HashMap<>();
   private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
+  private final Map<String, List<FilterPlugin>> nodeFiltersByProfile = new HashMap<>();
   private final Set<String> profilesWithOtherRemedies = new HashSet<>();
   private final Set<String> profilesIgnoringResources = new HashSet<>();
   private final Set<String> customPlugins = new HashSet<>();
@@ -33,6 +34,8 @@ public final class RejectionKinds {
 
   /** Must be called by the engine with all plugins of a profile, and with those that run at Filter. */
   public void addProfile(String profile, List<? extends Plugin> all, List<FilterPlugin> filters) {
+    nodeFiltersByProfile.put(profile,
+        filters.stream().filter(plugin -> plugin instanceof RejectionSource source && source.rejectionKind().isAboutOneNode()).toList());
     for (Plugin plugin : all) {
       if (BuiltInPlugin.isCustom(plugin)) {
         customPlugins.add(plugin.name());
@@ -125,6 +128,11 @@ public final class RejectionKinds {
   /** Returns whether the pod's profile answers a rejection with a plan, or with a user's PostFilter. */
   public boolean hasOtherRemedies(PodInfo pod) {
     return profilesWithOtherRemedies.contains(pod.schedulerName());
+  }
+
+  /** Returns the filters of the pod's profile whose rejections are {@linkplain RejectionKind#isAboutOneNode about one node}. */
+  public List<FilterPlugin> nodeFiltersOf(PodInfo pod) {
+    return nodeFiltersByProfile.getOrDefault(pod.schedulerName(), List.of());
   }
 
   /** Returns the plugin that enforces the pod's spread constraints, unless its profile has none. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * each profile therefore holds them for a while, or until the next change.
  */
 final class LoopGuard implements SimulationFeature {
-  private static final String NAME = "LoopGuard";
+  static final String NAME = "LoopGuard";
   private static final int ATTEMPTS_AT_ONE_INSTANT = 100;
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
   private static final int MAX_DOUBLINGS = 5;

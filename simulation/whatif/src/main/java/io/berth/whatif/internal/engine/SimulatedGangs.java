@@ -16,6 +16,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
@@ -117,8 +118,14 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Returns one of these pods for each group that they are in. */
   public Map<PodGroupState, Pod> of(Stream<Pod> pods) {
     Map<PodGroupState, Pod> groups = new LinkedHashMap<>();
-    pods.forEach(pod -> of(pod).ifPresent(group -> groups.putIfAbsent(group, pod)));
+    if (arePossible()) {
+      pods.forEach(pod -> of(pod).ifPresent(group -> groups.putIfAbsent(group, pod)));
+    }
     return groups;
+  }
+
+  private boolean arePossible() {
+    return SchedulerAccess.get().hasPodGroupSources(assembly.scheduler());
   }
 
   /** Returns what a cycle would find for the pending members of the pod's group. */
@@ -128,6 +135,9 @@ public final class SimulatedGangs implements SimulationFeature {
 
   /** Returns, by group, why the first of these pods lacks the room for its {@code minResources}. The words change with that room. */
   public Map<String, String> shortfalls(Stream<Pod> pods) {
+    if (!arePossible()) {
+      return Map.of();
+    }
     Map<String, Pod> firsts = new HashMap<>();
     pods.forEach(pod -> groupNamedBy(pod).ifPresent(group -> firsts.putIfAbsent(pod.getMetadata().getNamespace() + "/" + group, pod)));
     Set<String> plugins = Set.of(GangFormat.VOLCANO.plugin(), GangFormat.SCHEDULER_PLUGINS.plugin());

@@ -90,10 +90,13 @@ public final class World implements AutoCloseable {
   private final JobReports jobs;
   private final AwaitedRefusals refusals;
 
+  private @Nullable SelectiveRetries selectiveRetries;
   private Runnable beforeStart = () -> {};
   private boolean skipsPauses;
   private Duration longestPause = LONGEST_PAUSE;
   private long seed = RecordingPlayer.SEED;
+
+  private enum Retries { ALL, FEWER, SELECTIVE }
 
   /** Features join in the order of their sections in the report. */
   private World(Assembly assembly, SchedulerConfiguration configuration, Pace pace, boolean watching, Map<String, Instant> boundAt) {
@@ -132,11 +135,11 @@ public final class World implements AutoCloseable {
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed) {
-    return create(configuration, pace, watching, start, seed, false);
+    return create(configuration, pace, watching, start, seed, Retries.ALL);
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed,
-      boolean fewerRetries) {
+      Retries retries) {
     VirtualTime time = VirtualTime.startingAt(start, EVENTS_PER_INSTANT);
     Map<String, Instant> boundAt = new HashMap<>();
     var assembly = new Assembly(time, cluster -> cluster.admission(true).writeInterceptor(request -> {
@@ -152,9 +155,11 @@ public final class World implements AutoCloseable {
         .podInitialBackoff(configuration.podInitialBackoff())
         .podMaxBackoff(configuration.podMaxBackoff())
         .manualCycles(watching);
-    if (fewerRetries) {
+    if (retries == Retries.FEWER) {
       assembly.join(new FewerRetries());
       options.podMaxInUnschedulablePodsDuration(FewerRetries.WITHOUT_EVENT);
+    } else if (retries == Retries.SELECTIVE && !Restarts.areRequested()) {
+      world.selectiveRetries = assembly.join(new SelectiveRetries(assembly, options.build()));
     }
     Consumer<SchedulerBuilder> settings = MovingTime.settingsFor(assembly)
         .andThen(scheduler -> scheduler.featureGates(configuration.gates()).options(options.build()).random(ties(seed)));
@@ -181,9 +186,9 @@ public final class World implements AutoCloseable {
     return create(configuration, pace, false, StartTime.EARLIEST, seed);
   }
 
-  /** Returns an empty world whose clock suits the input. */
+  /** Returns an empty world for a question, whose clock suits the input. */
   public static World of(SchedulerConfiguration configuration, SimulationInput input, long seed) {
-    return create(configuration, Pace.FLAT_OUT, false, StartTime.of(input.manifests()), seed);
+    return create(configuration, Pace.FLAT_OUT, false, StartTime.of(input.manifests()), seed, Retries.SELECTIVE);
   }
 
   /** Returns an empty world for a recording that began at this time, from which the ages and deadlines of its pods count. */
@@ -217,7 +222,7 @@ public final class World implements AutoCloseable {
   /** Closes this world, which must be empty, and returns one like it for a job log that begins at this time. */
   public World forJobLog(Instant start) {
     close();
-    return create(configuration, pace, false, start, seed, FewerRetries.suits(configuration.profiles()));
+    return create(configuration, pace, false, start, seed, FewerRetries.suits(configuration.profiles()) ? Retries.FEWER : Retries.ALL);
   }
 
   /** Returns the scheduler's rule for requests, which reports must use too. */
@@ -273,6 +278,21 @@ public final class World implements AutoCloseable {
   /** Keeps these pods from being scheduled, in place of those of the last call. A pod that is released needs a {@link #retry}. */
   void holdBack(Predicate<Pod> pods) {
     loopGuard.holdBack(info -> pods.test(info.pod()));
+  }
+
+  /** From now on, pending pods are {@linkplain SelectiveRetries spared the attempts} for which no node has room. */
+  public void beginAddingNodes() {
+    if (selectiveRetries != null) {
+      selectiveRetries.begin();
+    }
+  }
+
+  /** Retries the pods that have been spared, so that their messages are up to date. */
+  public void endAddingNodes() {
+    if (selectiveRetries != null) {
+      selectiveRetries.end();
+      runDue(() -> {});
+    }
   }
 
   /** Lets time pass until then, and everything happen that is due. */

@@ -51,24 +51,30 @@ final class Displacement {
   Displacement(Simulation simulation, Set<String> nodes, Problems problems) {
     this.nodes = nodes;
     plane = simulation.controlPlane();
+    List<Pod> onNodes = new ArrayList<>();
     for (Replica replica : plane.history().all()) {
-      Pod pod = replica.pod();
-      if (!replica.isGone() && PodStates.isBound(pod) && PodStates.isActive(pod) && !Workloads.isNodeAgent(pod)) {
-        running.put(replica, pod);
-        if (isOnNodes(pod)) {
-          Pods.operatorPins(pod.getMetadata().getLabels()).forEach(pin -> problems.guess(pin.description(),
-              new Problem(null, "Pod " + Workloads.key(pod), "", pin.description(), "it is replaced here like any other pod")));
-        }
-        if (isOnNodes(pod) && PodStates.condition(pod, "Ready").equals("False") && Owner.of(pod).isPresent()) {
-          problems.guess("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
-              "its replacement is assumed to become ready, which may let a rollout go on or a budget allow more"));
+      String node = replica.runsOn();
+      if (node != null) {
+        running.put(replica, replica.pod());
+        if (nodes.contains(node)) {
+          onNodes.add(replica.pod());
         }
       }
     }
+    onNodes.forEach(pod -> noteGuesses(pod, problems));
     this.simulation = simulation;
-    simulation.world().gangs().of(running.values().stream().filter(pod -> nodes.contains(PodStates.node(pod)))).keySet().stream()
+    simulation.world().gangs().of(onNodes.stream()).keySet().stream()
         .filter(gang -> gang.hasMinimum() && !gang.hasMinimumWithout(pod -> nodes.contains(pod.nodeName())))
         .forEach(gang -> gangs.add(gang.root()));
+  }
+
+  private static void noteGuesses(Pod pod, Problems problems) {
+    Pods.operatorPins(pod.getMetadata().getLabels()).forEach(pin -> problems.guess(pin.description(),
+        new Problem(null, "Pod " + Workloads.key(pod), "", pin.description(), "it is replaced here like any other pod")));
+    if (PodStates.condition(pod, "Ready").equals("False") && Owner.of(pod).isPresent()) {
+      problems.guess("not ready", new Problem(null, "Pod " + Workloads.key(pod), "", "is not ready",
+          "its replacement is assumed to become ready, which may let a rollout go on or a budget allow more"));
+    }
   }
 
   Outcome outcome() {
@@ -78,6 +84,9 @@ final class Displacement {
     Set<Replica> lost = new LinkedHashSet<>();
     for (Map.Entry<Replica, Pod> entry : running.entrySet()) {
       Pod pod = entry.getKey().pod();
+      if (isUntouched(entry.getKey(), entry.getValue())) {
+        continue;
+      }
       boolean isNew = !pod.getMetadata().getUid().equals(entry.getValue().getMetadata().getUid());
       if (entry.getKey().isGone() || isOnNodes(pod) || (isNew && blocked.contains(Workloads.subject(pod)))) {
         lost.add(entry.getKey());
@@ -93,6 +102,12 @@ final class Displacement {
       }
     }
     return new Outcome(moved, pending, lost.stream().map(Replica::pod).toList());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each change of a pod gives a new object
+  private boolean isUntouched(Replica replica, Pod before) {
+    String node = replica.runsOn();
+    return replica.pod() == before && node != null && !nodes.contains(node);
   }
 
   /** Returns for whom plans have evicted pods, or gangs have lost members, by the key of the pod that has taken each victim's place. */

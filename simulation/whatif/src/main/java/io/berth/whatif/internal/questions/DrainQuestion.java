@@ -171,9 +171,12 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
    */
   private static boolean gangWaitsFor(List<String> later, Simulation simulation, String node, Displacement displacement) {
     SimulatedGangs gangs = simulation.world().gangs();
-    Set<PodGroupState> waiting = gangs.of(simulation.pending().stream()).keySet();
+    Set<PodGroupState> waiting = gangs.of(simulation.controlPlane().history().pending()).keySet();
+    if (waiting.isEmpty()) {
+      return false;
+    }
     Stream<Pod> running = simulation.world().cluster().list(ResourceKind.PODS).stream().filter(pod -> later.contains(PodStates.node(pod)));
-    return !waiting.isEmpty() && drainOf(node, simulation).obstacles().isEmpty() && displacement.outcome().notReplaced().isEmpty()
+    return drainOf(node, simulation).obstacles().isEmpty() && displacement.outcome().notReplaced().isEmpty()
         && gangs.of(running).keySet().stream().anyMatch(waiting::contains);
   }
 
@@ -186,7 +189,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Displacement.Outcome displaced = displacement.outcome();
     Drain drain = drainOf(node, simulation);
     Map<String, List<String>> pods = new LinkedHashMap<>();
-    Map<String, String> evictedFor = displacement.evictedFor();
+    Map<String, String> evictedFor = displaced.pending().isEmpty() ? Map.of() : displacement.evictedFor();
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
       String key = pod.namespace() + "/" + pod.pod();
       String winners = evictedFor.getOrDefault(key, "");

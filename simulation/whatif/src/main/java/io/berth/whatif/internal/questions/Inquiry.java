@@ -239,7 +239,7 @@ public record Inquiry(
 
   /** Returns why these pods are pending. */
   List<PendingPod> reasons(Simulation simulation, List<Pod> pods) {
-    List<PendingPod> reasons = new PendingReasons(simulation.world(), progress).of(pods, false);
+    List<PendingPod> reasons = pods.isEmpty() ? List.of() : new PendingReasons(simulation.world(), progress).of(pods, false);
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
     TolerationGaps.warn(input, simulation.world(), pods, problems);

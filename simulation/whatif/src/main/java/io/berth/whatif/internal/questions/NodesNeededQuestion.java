@@ -21,7 +21,6 @@ import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.workload.PodHistory;
-import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Shortfall;
 import io.berth.whatif.internal.workload.Workloads;
 import io.berth.whatif.result.NodesNeeded;
@@ -76,23 +75,27 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   private record Growth(int nodes, int placed) {}
 
   private static Growth grow(NodeTemplate template, Simulation simulation) {
+    simulation.world().beginAddingNodes();
     Iterator<String> names = freeNames(simulation).iterator();
-    int placedBefore = placed(simulation);
+    // Pods that are gone again count too, since a rollout deletes an old pod for each new one that gets a node.
+    PodHistory history = simulation.controlPlane().history();
+    int placedBefore = history.placed();
     int placed = placedBefore;
     int nodes = 0;
     int added = 0;
-    var gangs = new GangProgress(simulation.world().gangs(), () -> pods(simulation));
-    while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
+    var gangs = new GangProgress(simulation.world().gangs(), () -> pending(simulation));
+    while (pending(simulation).findAny().isPresent()) {
       add(template, names.next(), simulation);
       added++;
       boolean mayHelpGang = gangs.mayGainFromMore(added - nodes);
-      if (placed(simulation) > placed) {
-        placed = placed(simulation);
+      if (history.placed() > placed) {
+        placed = history.placed();
         nodes = added;
       } else if (!mayHelpGang) {
         break; // the last nodes are not counted, but the reasons of the remaining pods include them
       }
     }
+    simulation.world().endAddingNodes();
     return new Growth(nodes, placed - placedBefore);
   }
 
@@ -102,7 +105,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     var most = new Growth(0, 0);
     Set<String> unhelped = new TreeSet<>();
     for (int timing = 0; timing < timings.count(); timing++) {
-      Simulation other = timings.play(timing, each -> freeNames(each).limit(nodes).forEach(node -> add(template, node, each)));
+      Simulation other = timings.play(timing, each -> add(template, nodes, each));
       Growth more = grow(template, other);
       if (more.nodes > most.nodes) {
         most = more;
@@ -121,6 +124,12 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     return Stream.iterate(1, i -> i + 1).map(i -> "new-node-" + i).filter(node -> simulation.world().cluster().node(node) == null);
   }
 
+  private static void add(NodeTemplate template, int nodes, Simulation simulation) {
+    simulation.world().beginAddingNodes();
+    freeNames(simulation).limit(nodes).forEach(node -> add(template, node, simulation));
+    simulation.world().endAddingNodes();
+  }
+
   private static void add(NodeTemplate template, String node, Simulation simulation) {
     simulation.apply(template.copy(node));
     simulation.settle();
@@ -129,24 +138,24 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   /** The number of members that fit, for the gangs that wait below their minimum, and the room that groups find for {@code minResources}. */
   private static final class GangProgress {
     private final SimulatedGangs gangs;
-    private final Supplier<Stream<Pod>> pods;
+    private final Supplier<Stream<Pod>> pending;
     private int fitting;
     private Map<String, String> shortfalls = Map.of();
 
-    GangProgress(SimulatedGangs gangs, Supplier<Stream<Pod>> pods) {
+    GangProgress(SimulatedGangs gangs, Supplier<Stream<Pod>> pending) {
       this.gangs = gangs;
-      this.pods = pods;
+      this.pending = pending;
       mayGainFromMore(0);
     }
 
     /** New nodes may be in another domain than a gang's best, so a gang with a topology waits for as many nodes as it lacks pods. */
     boolean mayGainFromMore(int unusedNodes) {
-      Map<PodGroupState, Pod> waiting = gangs.of(pods.get().filter(pod -> !PodStates.isBound(pod)));
+      Map<PodGroupState, Pod> waiting = gangs.of(pending.get());
       waiting.keySet().removeIf(gang -> gang.missingCore().isEmpty());
       int before = fitting;
       fitting = waiting.values().stream().flatMap(pod -> gangs.fit(pod).stream()).mapToInt(fit -> fit.placed().size()).sum();
       Map<String, String> earlier = shortfalls;
-      shortfalls = gangs.shortfalls(pods.get().filter(pod -> !PodStates.isBound(pod)));
+      shortfalls = gangs.shortfalls(pending.get());
       return fitting > before || !shortfalls.equals(earlier) || waiting.keySet().stream()
           .anyMatch(gang -> gang.root().tree().anyMatch(PodGroupInfo::hasTopology) && unusedNodes < gang.missingCore().size());
     }
@@ -213,19 +222,8 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     return template;
   }
 
-  /** Counts also the pods that are gone again, since a rollout deletes an old pod for each new one that gets a node. */
-  private static int placed(Simulation simulation) {
-    return (int) simulation.controlPlane().history().toPlace().stream()
-        .map(PodHistory.Replica::pod)
-        .filter(pod -> PodStates.isBound(pod) && !Workloads.isNodeAgent(pod))
-        .count();
-  }
-
-  private static Stream<Pod> pods(Simulation simulation) {
-    return simulation.controlPlane().history().toPlace().stream()
-        .filter(replica -> !replica.isGone())
-        .map(PodHistory.Replica::pod)
-        .filter(pod -> !Workloads.isNodeAgent(pod));
+  private static Stream<Pod> pending(Simulation simulation) {
+    return simulation.controlPlane().history().pending().filter(pod -> !Workloads.isNodeAgent(pod));
   }
 
   private static String headline(String kind, int nodes, int placed, int pending) {

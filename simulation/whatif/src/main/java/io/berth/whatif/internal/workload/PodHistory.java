@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The pods of a run, each linked to the pods that replaced it. */
@@ -27,6 +28,8 @@ public final class PodHistory {
     private Pod pod;
     private boolean deleted;
     private boolean vacant;
+    private boolean countsAsPlaced;
+    private @Nullable String runsOn;
 
     private Replica(Pod pod, boolean loaded) {
       this.pod = pod;
@@ -43,6 +46,11 @@ public final class PodHistory {
       return loaded;
     }
 
+    /** Returns the node of the latest pod, unless that pod is gone, has finished or is a node agent. */
+    public @Nullable String runsOn() {
+      return runsOn;
+    }
+
     /** Returns whether the latest pod is deleted or is leaving its node. */
     public boolean isGone() {
       return deleted || (pod.isMarkedForDeletion() && PodStates.isBound(pod));
@@ -52,9 +60,11 @@ public final class PodHistory {
   private final InMemoryCluster cluster;
   private final List<Replica> all = new ArrayList<>();
   private final Set<Replica> toPlace = new LinkedHashSet<>();
+  private final Set<Replica> pending = new LinkedHashSet<>();
   private final Map<String, Replica> byUid = new HashMap<>();
   private final Map<String, Replica> byFormerKey = new HashMap<>();
   private final Map<String, ArrayDeque<Replica>> vacancies = new HashMap<>();
+  private int placed;
   private boolean loading = true;
 
   PodHistory(InMemoryCluster cluster) {
@@ -78,6 +88,16 @@ public final class PodHistory {
   /** Returns the replicas that have had a pod other than a loaded, bound one, in the order in which those pods appeared. */
   public List<Replica> toPlace() {
     return List.copyOf(toPlace);
+  }
+
+  /** Returns the pods of {@link #toPlace} that exist and have no node. */
+  public Stream<Pod> pending() {
+    return pending.stream().map(Replica::pod);
+  }
+
+  /** Returns how many replicas of {@link #toPlace} have got a node, also if they are gone again. Node agents do not count. */
+  public int placed() {
+    return placed;
   }
 
   /** Returns the replica whose pod of this {@code namespace/name} was deleted or failed. */
@@ -110,6 +130,25 @@ public final class PodHistory {
     if (!loading || !PodStates.isBound(pod)) {
       toPlace.add(replica);
     }
+    recount(replica);
+  }
+
+  private void recount(Replica replica) {
+    boolean isBound = PodStates.isBound(replica.pod);
+    boolean isPlaced = isBound && !Workloads.isNodeAgent(replica.pod);
+    replica.runsOn = isPlaced && !replica.deleted && PodStates.isActive(replica.pod) ? PodStates.node(replica.pod) : null;
+    if (!toPlace.contains(replica)) {
+      return;
+    }
+    if (isBound || replica.deleted) {
+      pending.remove(replica);
+    } else {
+      pending.add(replica);
+    }
+    if (isPlaced != replica.countsAsPlaced) {
+      replica.countsAsPlaced = isPlaced;
+      placed += isPlaced ? 1 : -1;
+    }
   }
 
   private void changed(Pod pod, boolean deleted) {
@@ -119,6 +158,7 @@ public final class PodHistory {
     }
     replica.pod = pod;
     replica.deleted = deleted;
+    recount(replica);
     if (!replica.vacant && (deleted || pod.isMarkedForDeletion() || PodStates.phase(pod).equals("Failed"))) {
       replica.vacant = true;
       byFormerKey.put(Workloads.key(pod), replica);
