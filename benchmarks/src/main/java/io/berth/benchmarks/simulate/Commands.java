@@ -54,7 +54,8 @@ record Commands(GeneratedCluster cluster, Inputs inputs, String gpuCluster) {
   }
 
   Work trace() {
-    return command("Replayed ", List.of("simulate"), "--trace-format", "opsche", "--nodes", Integer.toString(cluster.size()), "--until", "2m");
+    return command("Replayed ", List.of("simulate"), "--trace-format", "opsche", "--nodes", Integer.toString(cluster.size()), "--until",
+        "2m");
   }
 
   Work record() throws IOException {

@@ -62,7 +62,8 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
 
   /** Returns the same for subgroups that the gang can do without: each one that has too few pods has had its minimum before. */
   boolean hasOnlyShrunk(Predicate<String> wasComplete) {
-    return runsUnderReplicaSets() && members.stream().map(Member::leaf).filter(leaf -> missing(leaf, any -> true) > 0).allMatch(wasComplete);
+    return runsUnderReplicaSets()
+        && members.stream().map(Member::leaf).filter(leaf -> missing(leaf, any -> true) > 0).allMatch(wasComplete);
   }
 
   private boolean runsUnderReplicaSets() {

@@ -155,14 +155,16 @@ final class CrowdedCluster {
     String limits = draws(Trait.GPUS) ? "nvidia.com/gpu: " + random.nextInt(1, 4) : "";
     String ports = draws(Trait.HOST_PORTS) ? "{containerPort: 80, hostPort: " + random.nextInt(80, 82) + "}" : "";
     List<String> fields = new ArrayList<>();
-    fields.add("containers: [{name: c, image: x, ports: [%s], resources: {requests: {%s}, limits: {%s}}}]".formatted(ports, requests, limits));
+    fields.add(
+        "containers: [{name: c, image: x, ports: [%s], resources: {requests: {%s}, limits: {%s}}}]".formatted(ports, requests, limits));
     if (draws(Trait.PRIORITIES)) {
       fields.add("priorityClassName: p" + random.nextInt(1, 3));
     }
     if (draws(Trait.CLAIMS)) {
       fields.add("resourceClaims: [{name: nic, resourceClaimTemplateName: nic}]");
     }
-    String term = "affinity: {%s: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: %s, labelSelector: {matchLabels: {app: %s}}}]}}";
+    String term =
+        "affinity: {%s: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: %s, labelSelector: {matchLabels: {app: %s}}}]}}";
     if (draws(Trait.ANTI_AFFINITY)) {
       fields.add(term.formatted("podAntiAffinity", "kubernetes.io/hostname", "NAME"));
     } else if (draws(Trait.AFFINITY)) {

@@ -102,7 +102,8 @@ class OutagesScenarioTest {
 
   @Test
   void aBorrowerDoesNotWaitToSpareAPlaceholder() throws IOException {
-    GpuStory story = Outage.CORDON.nodes(2).add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: spare}, value: -10}")
+    GpuStory story = Outage.CORDON.nodes(2)
+        .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: spare}, value: -10}")
         .add("{apiVersion: v1, kind: Pod, metadata: {name: spare}, spec: {schedulerName: berth, priorityClassName: spare,"
             + " nodeSelector: {kubernetes.io/hostname: n0}, containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]}}");
 
