@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +66,26 @@ class CrowdedQuestionsPropertyTest {
     } else {
       assertThat(answer).as("%s", cluster).hasToString(expected.toString());
     }
+  }
+
+  @Test
+  void pendingPodsThatHaveGainedATolerationGetNodesOfItsPool() {
+    String full = """
+        {apiVersion: v1, kind: Node, metadata: {name: n0}, spec: {taints: [{key: pool, effect: NoSchedule}]},
+         status: {allocatable: {cpu: "10", memory: 32Gi, pods: "110"}}}
+        """;
+
+    NodesNeeded answer = WhatIf.ofText(full + pods("")).applyText(pods("{key: pool, operator: Exists}")).nodesNeeded("n0");
+
+    assertThat(List.of(answer.nodes(), answer.placed())).containsExactly(14, 140);
+  }
+
+  private static String pods(String toleration) {
+    return IntStream.range(0, 150).mapToObj(number -> """
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: p%d},
+         spec: {tolerations: [%s], containers: [{name: c, image: x, resources: {requests: {cpu: 1}}}]}}
+        """.formatted(number, toleration)).collect(Collectors.joining());
   }
 
   @ParameterizedTest

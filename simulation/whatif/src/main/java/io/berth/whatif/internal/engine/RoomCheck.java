@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +49,12 @@ final class RoomCheck {
     return signature;
   }
 
+  /** Any member of a pod group counts as a possible victim, since its group may rank below the member's own priority. */
   @SuppressWarnings("ReferenceEquality") // a node that has not changed is the same object
-  boolean passes(Snapshot snapshot) {
+  boolean passes(Snapshot snapshot, Predicate<PodInfo> isMember) {
     for (NodeInfo node : snapshot.nodes()) {
       if (rejected.get(node.name()) != node) {
-        if (passes(node)) {
+        if (passes(node, isMember)) {
           return true;
         }
         rejected.put(node.name(), node);
@@ -61,10 +63,10 @@ final class RoomCheck {
     return false;
   }
 
-  private boolean passes(NodeInfo node) {
+  private boolean passes(NodeInfo node, Predicate<PodInfo> isMember) {
     NodeInfo emptied = node;
     for (PodInfo other : node.pods()) {
-      if (other.terminating() || (other.priority() < pod.priority() && !pod.neverPreempts())) {
+      if (other.terminating() || (!pod.neverPreempts() && (other.priority() < pod.priority() || isMember.test(other)))) {
         emptied = emptied.withoutPod(other.uid());
       }
     }

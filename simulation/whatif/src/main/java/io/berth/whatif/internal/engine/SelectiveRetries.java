@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  * pod that passes its {@link RoomCheck} is released for a real cycle. The pods before it count as failed, and rejoin the line when a node
  * opens or a pod leaves one. So pods are placed in the same order as if all had been tried.
  *
- * <p>There are two exceptions, both rare. A skipped attempt takes no event, so a binding that wakes other pods may arrive some attempts
- * later. And the end of a pod wakes all held pods, also one that waits only for a host port.
+ * <p>There are three exceptions. A skipped attempt takes no event, so a binding that wakes other pods may arrive some attempts later. The
+ * end of a pod wakes all held pods, also one that waits only for a host port. And each skipped attempt counts as a search for victims, also
+ * where none would have begun, so later ties may break differently.
  */
 final class SelectiveRetries implements SimulationFeature {
   private static final String NAME = "SelectiveRetries";
@@ -72,8 +73,8 @@ final class SelectiveRetries implements SimulationFeature {
 
   /** A pod that has failed before. */
   private static final class Waiting {
-    final PodInfo pod;
     final RetryOrder order;
+    PodInfo pod;
     State state = State.RESTING;
     @Nullable RoomCheck check;
 
@@ -145,6 +146,8 @@ final class SelectiveRetries implements SimulationFeature {
     }
     if (waiting.state == State.RESTING) {
       waiting.state = State.HELD;
+      waiting.pod = pod; // it may have gained a toleration
+      waiting.check = null;
       events += roomIsGrowing ? 0 : 1;
       joinLine(waiting, assembly.time().now());
       postRelease();
@@ -215,7 +218,7 @@ final class SelectiveRetries implements SimulationFeature {
     if (failedChecks.contains(waiting.check)) {
       return false;
     }
-    boolean passes = waiting.check.passes(handle().planning().currentSnapshot());
+    boolean passes = waiting.check.passes(handle().planning().currentSnapshot(), this::isMember);
     if (!passes) {
       failedChecks.add(waiting.check);
     }
@@ -252,7 +255,11 @@ final class SelectiveRetries implements SimulationFeature {
 
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {
-      byUid.remove(pod.getMetadata().getUid());
+      Waiting gone = byUid.remove(pod.getMetadata().getUid());
+      if (gone != null && gone.state == State.HELD) {
+        line.remove(gone);
+        withoutRoom.remove(gone);
+      }
       if (PodStates.isBound(pod)) {
         roomMayHaveGrown();
       }
