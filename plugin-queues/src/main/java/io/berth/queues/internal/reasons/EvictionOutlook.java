@@ -8,7 +8,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.ports.EngineView;
-import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
@@ -94,6 +93,7 @@ public final class EvictionOutlook {
     }
   }
 
+  /** Takes a function that returns the searches of a job, if any can run now. */
   EvictionOutlook(Handle handle, EngineView engine, Function<PodInfo, Optional<Searches>> searchesOf) {
     this.handle = handle;
     this.engine = engine;
@@ -111,16 +111,24 @@ public final class EvictionOutlook {
     Answer last = answers.get(question);
     Answer known = last != null && blaming.stream().allMatch(last::covers) ? last : null;
     boolean isDue = (known == null || !now.isBefore(known.expiry)) && paidAt.isBefore(now.plus(ALLOWANCE));
-    Searches searches = isDue && EnginePlanning.canBeginTrial(handle) ? searchesOf.apply(pod).orElse(null) : null;
+    Searches searches = isDue ? searchesOf.apply(pod).orElse(null) : null;
     if (searches != null) {
       answers.values().removeIf(answer -> answer.isOver(now));
       Answer found = search(searches, blaming, now);
-      known = searches.hasGivenUp() ? new Answer(EvictionOutlook::hedged, now.plus(PROMISE_KEPT_FOR), blaming, now) : found;
+      known = searches.hasGivenUp() ? unchecked(known, blaming, now) : found;
       answers.put(question, known);
       paidAt = Collections.max(List.of(paidAt, now)).plus(TIME_OF_STEP.multipliedBy(searches.spentSteps()));
     }
     Answer answer = known;
     return answer == null ? null : refusal -> answer.covers(refusal) ? answer.correction.apply(refusal) : hedged(refusal);
+  }
+
+  /** Returns the answer after a search that has given up. That proves nothing, so an earlier promise for the future stands. */
+  private static Answer unchecked(@Nullable Answer earlier, List<Refusal> blaming, Instant now) {
+    Instant expiry = now.plus(PROMISE_KEPT_FOR);
+    return earlier != null && earlier.from.isAfter(now)
+        ? new Answer(earlier.correction, expiry, earlier.checked, earlier.from)
+        : new Answer(EvictionOutlook::hedged, expiry, blaming, now);
   }
 
   private String jobOf(PodInfo pod) {

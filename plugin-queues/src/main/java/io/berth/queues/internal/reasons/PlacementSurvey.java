@@ -32,6 +32,7 @@ import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
+import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
@@ -151,7 +152,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       amounts = new NodeAmounts(all, emptyCluster, shortcutCheck);
       blockInQueue = blocks;
       blockForEver = lastingBlocks;
-      outlook = new EvictionOutlook(handle, engine, searches);
+      outlook = new EvictionOutlook(handle, engine, pod -> EnginePlanning.canBeginTrial(handle) ? searches.apply(pod) : Optional.empty());
       lostClaims = new ClaimsOfLostPods(handle.lister(ResourceKind.RESOURCE_CLAIMS), held, all.outages());
     }
   }
