@@ -49,7 +49,7 @@ final class Format {
     }
     Map<String, String> options = new HashMap<>();
     properties.forEach((name, value) -> options.put("org.eclipse.jdt.core.formatter." + name, value.toString()));
-    List.of("source", "compliance", "codegen.targetPlatform").forEach(name -> options.put("org.eclipse.jdt.core.compiler." + name, "17"));
+    List.of("source", "compliance", "codegen.targetPlatform").forEach(name -> options.put("org.eclipse.jdt.core.compiler." + name, "25"));
     return options;
   }
 

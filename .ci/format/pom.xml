@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.eclipse.jdt</groupId>
       <artifactId>org.eclipse.jdt.core</artifactId>
-      <version>3.40.0</version>
+      <version>3.48.0</version>
     </dependency>
   </dependencies>
 </project>

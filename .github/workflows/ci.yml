@@ -21,12 +21,12 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: rm -rf ~/.m2/repository/io/berth # the cache may hold what another job has installed
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
           go-version-file: conformance/upstream/go.mod

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.job == 'tests' && 25 || 17 }}
+          java-version: 25
           cache: maven
       - run: rm -rf ~/.m2/repository/io/berth # the cache may hold what another job has installed
       - uses: actions/setup-go@v7
@@ -58,7 +58,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/readme
         env:

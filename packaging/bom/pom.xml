@@ -15,22 +15,23 @@
   </licenses>
   <properties>
     <antlr.version>4.13.2</antlr.version>
+    <!-- Later versions need protobuf 4.36, and Quarkus 4.0 has 4.35. -->
     <cel.version>0.14.0</cel.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-text.version>1.15.0</commons-text.version>
     <fabric8.version>8.0.0</fabric8.version>
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>3.2.4</jackson.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <jackson.version>3.3.1</jackson.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <fastcsv.version>4.1.1</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <ortools.version>9.15.6755</ortools.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.7.0</prometheus.version>
-    <protobuf.version>4.35.1</protobuf.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <vertx.version>5.2.5</vertx.version>

@@ -1,5 +1,5 @@
 # After mvn -Pquick package: docker build -t berth packaging/distribution
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 ARG VERSION=0.1.0-SNAPSHOT
 ADD target/berth-$VERSION.tar.gz /opt
 RUN ln -s /opt/berth-$VERSION/bin/berth /usr/local/bin/berth

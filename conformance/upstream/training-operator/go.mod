@@ -1,6 +1,6 @@
 module upstream-training-operator
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/kubeflow/training-operator v1.9.4

@@ -85,7 +85,7 @@ public final class Main {
   List<String> faultsOf(Case given) throws InterruptedException {
     List<String> faults = new ArrayList<>();
     if (given.target() == Target.FORMATS) {
-      configurations.computeIfAbsent(Target.FORMATS, unused -> GroupFormats.configuration());
+      configurations.computeIfAbsent(Target.FORMATS, _ -> GroupFormats.configuration());
     }
     try {
       Outcome usual = ordinary.get(given.ordinary().toString());
@@ -137,7 +137,7 @@ public final class Main {
     thread.start();
     while (!story.isDone()) {
       TimeUnit.SECONDS.timedJoin(thread, 1);
-      if (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()) > PATIENCE.toNanos()) {
+      if (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()) > PATIENCE.toNanos()) {
         throw new TimeoutException("no end after " + PATIENCE.toSeconds() + " s, in "
             + Stream.of(thread.getStackTrace()).filter(frame -> frame.getClassName().startsWith("io.")).limit(3).toList());
       }

@@ -16,7 +16,6 @@ public final class ResourcesBuilder {
 
   ResourcesBuilder() {}
 
-  /** Starts with a copy of a vector's columns. */
   /** Adds an amount: thousandths of a core for CPU, else whole units. */
   public ResourcesBuilder add(ResourceName name, long amount) {
     int index = grow(name);

@@ -3,6 +3,7 @@ package io.berth.simulator.internal.joblog;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import java.io.Reader;
 import java.io.StringReader;
 import java.util.List;
@@ -74,7 +75,7 @@ record CsvHeader(int line, char separator, List<String> titles, List<String> nam
   }
 
   private static Stream<CsvRecord> parse(Reader text, char separator) {
-    return CsvReader.builder().fieldSeparator(separator).allowExtraFields(true).allowMissingFields(true).trimWhitespacesAroundQuotes(true)
-        .ofCsvRecord(text).stream();
+    return CsvReader.builder().fieldSeparator(separator).extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+        .missingFieldStrategy(FieldMismatchStrategy.IGNORE).trimWhitespacesAroundQuotes(true).ofCsvRecord(text).stream();
   }
 }
