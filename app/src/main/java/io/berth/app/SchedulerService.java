@@ -118,7 +118,7 @@ public final class SchedulerService implements AutoCloseable {
       } else {
         leadership.start(scheduler(), cause -> monitor.execute(() -> fail(cause)));
       }
-      var unused = monitor.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+      var _ = monitor.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
       if (KaiWarnings.competesWithKai(profiles)) {
         daemon(() -> kaiWarnings.checkInstallation(client::raw), "berth-rival-check").start();
       }

@@ -55,7 +55,7 @@ final class ScriptRun implements AutoCloseable {
   }
 
   ObjectNode step(JsonNode step) {
-    return step(step, unused -> {});
+    return step(step, _ -> {});
   }
 
   ObjectNode step(JsonNode step, Consumer<SteppedScheduler> beforeCycles) {

@@ -84,7 +84,7 @@ public class ParserFuzzTest {
     }
     String bounded = ObjectBounds.boundRequest(text);
     ExactQuantity ceiling = ExactQuantity.parse("1e399").times(exact.signum());
-    boolean isBeyond = exact.compareTo(ceiling) * exact.signum() > 0;
+    boolean isBeyond = exact.signum() < 0 ? exact.compareTo(ceiling) < 0 : exact.compareTo(ceiling) > 0;
     assertThat(ExactQuantity.of(new Quantity(bounded, ""))).isEqualTo(isBeyond ? ceiling : exact);
     assertThat(bounded.length()).isLessThan(500);
   }

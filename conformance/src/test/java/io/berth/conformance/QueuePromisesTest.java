@@ -177,7 +177,7 @@ final class QueuePromisesTest {
   }
 
   private List<Integer> startsOf(String workload) {
-    return startMinutes.computeIfAbsent(workload, unused -> new ArrayList<>());
+    return startMinutes.computeIfAbsent(workload, _ -> new ArrayList<>());
   }
 
   private void play(String story, String configuration, String until) {

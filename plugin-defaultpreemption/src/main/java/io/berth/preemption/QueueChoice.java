@@ -98,7 +98,7 @@ final class QueueChoice implements QueueSearch.DryRuns {
       List<PodInfo> allowed = attempt.allowedVictims(node);
       for (PodInfo pod : allowed) {
         if (handle.room().isLeaving(pod)) {
-          leavingByNode.computeIfAbsent(node.name(), unused -> new ArrayList<>()).add(pod);
+          leavingByNode.computeIfAbsent(node.name(), _ -> new ArrayList<>()).add(pod);
         } else {
           possible.add(pod);
           VictimGroup group = attempt.rules.groupOf(pod);

@@ -40,9 +40,9 @@ final class VictimRanking {
     for (Unit unit : units.stream().sorted(attempt::compareImportance).toList()) {
       List<String> nodes = unit.pods().stream().map(PodInfo::nodeName).distinct().toList();
       for (String node : nodes) {
-        unitsOn.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit);
+        unitsOn.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit);
         if (nodes.size() > 1) {
-          spanningUnitsOn.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit);
+          spanningUnitsOn.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit);
         }
       }
     }

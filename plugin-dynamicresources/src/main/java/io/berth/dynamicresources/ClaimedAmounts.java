@@ -67,7 +67,7 @@ final class ClaimedAmounts {
   private static void addTo(Map<String, Map<String, ExactQuantity>> byContainer, Collection<String> containers, String name,
       ExactQuantity amount) {
     containers
-        .forEach(container -> byContainer.computeIfAbsent(container, unused -> new TreeMap<>()).merge(name, amount, ExactQuantity::plus));
+        .forEach(container -> byContainer.computeIfAbsent(container, _ -> new TreeMap<>()).merge(name, amount, ExactQuantity::plus));
   }
 
   private static @Nullable ExactQuantity mapped(String name, @Nullable NodeAllocatableMapping mapping,

@@ -72,7 +72,7 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
   public void onAdd(ResourceSlice slice) {
     ResourceSliceSpec spec = slice.getSpec();
     if (spec != null && spec.getNodeName() != null && GpuNames.USUAL.isDriver(spec.getDriver()) && !spec.getDevices().isEmpty()) {
-      drivers.computeIfAbsent(spec.getNodeName(), unused -> new TreeMap<>()).put(slice.getMetadata().getName(), spec.getDriver());
+      drivers.computeIfAbsent(spec.getNodeName(), _ -> new TreeMap<>()).put(slice.getMetadata().getName(), spec.getDriver());
       check(spec.getNodeName());
     }
   }
@@ -101,7 +101,7 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
     }
     for (String driver : drivers.getOrDefault(name, Map.of()).values()) {
       if (hasHadPlugin(node, driver)) {
-        doubled.computeIfAbsent(name, unused -> new TreeSet<>()).add(driver);
+        doubled.computeIfAbsent(name, _ -> new TreeSet<>()).add(driver);
         pluginResourceOf(node, driver).ifPresent(resource -> warn(node, resource, driver));
       }
     }
@@ -110,7 +110,7 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
 
   private void checkDriversInUse(Node node, List<String> inUse) {
     inUse.stream().filter(driver -> hasHadPlugin(node, driver))
-        .forEach(driver -> doubled.computeIfAbsent(node.getMetadata().getName(), unused -> new TreeSet<>()).add(driver));
+        .forEach(driver -> doubled.computeIfAbsent(node.getMetadata().getName(), _ -> new TreeSet<>()).add(driver));
   }
 
   /** The kubelet keeps the resource of a device plugin that has stopped, with the amount 0. A new scheduler knows the node by that. */
@@ -134,7 +134,7 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
       String name = nodeOf(claim);
       List<String> inUse = name == null ? List.of() : gpuDriversOf(claim.getStatus().getAllocation());
       if (name != null && !inUse.isEmpty()) {
-        allocated.computeIfAbsent(name, unused -> new HashMap<>()).put(claim.getMetadata().getUid(), inUse);
+        allocated.computeIfAbsent(name, _ -> new HashMap<>()).put(claim.getMetadata().getUid(), inUse);
         Optional.ofNullable(nodes.get(name)).ifPresent(node -> checkDriversInUse(node, inUse));
       }
     }

@@ -159,7 +159,7 @@ final class NodeResourceClaims {
   /** ResourceQuotas would charge stale entries while the pod waits. If the write fails, the next attempt repeats it. */
   void clearStaleEntries(PodInfo pod) {
     if (hasStaleEntries(pod) && !handle.planning().isInTrial()) {
-      var unused = write(pod, List.of());
+      var _ = write(pod, List.of());
     }
   }
 

@@ -155,7 +155,7 @@ final class NodeResourceFilter {
     PodResources resources = formula.of(with);
     boolean isIgnored =
         resources.equals(formula.of(without)) && !ExtraResources.COUNTING.of(with).equals(ExtraResources.COUNTING.of(without));
-    return new Sized(new SizeByNode.Size(PodInfo.of(pod.pod(), unused -> resources), entries),
+    return new Sized(new SizeByNode.Size(PodInfo.of(pod.pod(), _ -> resources), entries),
         isIgnored ? Optional.of(NOT_COUNTED) : PodLevelCover.problemOf(with, entries));
   }
 

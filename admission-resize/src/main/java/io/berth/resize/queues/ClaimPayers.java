@@ -44,8 +44,8 @@ final class ClaimPayers {
     Map<Use, @Nullable String> payers = new LinkedHashMap<>();
     Stream.concat(before.stream(), after.stream()).forEach(use -> payers.put(use, payer(use.claim, use.queue)));
     before.stream().filter(use -> !after.contains(use))
-        .forEach(use -> pods.computeIfPresent(use, (unused, users) -> users.remove(pod) && users.isEmpty() ? null : users));
-    after.forEach(use -> pods.computeIfAbsent(use, unused -> new TreeSet<>()).add(pod));
+        .forEach(use -> pods.computeIfPresent(use, (_, users) -> users.remove(pod) && users.isEmpty() ? null : users));
+    after.forEach(use -> pods.computeIfAbsent(use, _ -> new TreeSet<>()).add(pod));
     return payers.keySet().stream().filter(use -> !Objects.equals(payers.get(use), payer(use.claim, use.queue))).map(Use::claim).toList();
   }
 }

@@ -134,7 +134,7 @@ final class GangCores {
     Map<String, List<QueuePod>> running =
         members.stream().filter(pod -> pod.runsSince() != null).sorted(CORE_FIRST).collect(Collectors.groupingBy(minimum::leafOf));
     Map<String, List<Map<String, Object>>> byParent = new HashMap<>();
-    minimum.subGroups.forEach(subGroup -> byParent.computeIfAbsent(text(subGroup, "parent"), unused -> new ArrayList<>()).add(subGroup));
+    minimum.subGroups.forEach(subGroup -> byParent.computeIfAbsent(text(subGroup, "parent"), _ -> new ArrayList<>()).add(subGroup));
     return new Selection(running, byParent).coreOf("", minimum.pods, minimum.children, 0);
   }
 

@@ -296,7 +296,7 @@ final class GpuCatalog {
       return false;
     }
     claimsByPool.move(key, before == null ? List.of() : before.poolKeys(), after == null ? List.of() : after.poolKeys());
-    ceilings.compute(key, (unused, earlier) -> after != null && after.hasAlternatives() ? List.of() : null);
+    ceilings.compute(key, (_, earlier) -> after != null && after.hasAlternatives() ? List.of() : null);
     sizes.remove(key);
     if (after == null) {
       claims.remove(key);

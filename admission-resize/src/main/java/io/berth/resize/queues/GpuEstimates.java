@@ -218,8 +218,8 @@ final class GpuEstimates {
   /** The asks of a class share this pass over the pool, so a new ask evaluates nothing for the NICs of a cluster. */
   private List<Device> devicesOfClass(String deviceClass, String otherPool, String driver) {
     List<String> selectors = Objects.requireNonNull(selectorsByClass.get(deviceClass));
-    return otherDevices.computeIfAbsent(otherPool, unused -> new HashMap<>(2)).computeIfAbsent(deviceClass,
-        unused -> supply.slicesOfOtherPool(otherPool).stream().flatMap(slice -> Stream.ofNullable(slice.getDevices())).flatMap(List::stream)
+    return otherDevices.computeIfAbsent(otherPool, _ -> new HashMap<>(2)).computeIfAbsent(deviceClass,
+        _ -> supply.slicesOfOtherPool(otherPool).stream().flatMap(slice -> Stream.ofNullable(slice.getDevices())).flatMap(List::stream)
             .filter(device -> selects(selectors, driver, device)).toList());
   }
 
@@ -252,7 +252,7 @@ final class GpuEstimates {
     if (selectors == null && !supply.names().suggestsGpus(ask.deviceClass())) {
       return Map.of();
     }
-    return matches.computeIfAbsent(pool, unused -> new HashMap<>(2)).computeIfAbsent(Objects.requireNonNullElse(selectors, List.of()),
+    return matches.computeIfAbsent(pool, _ -> new HashMap<>(2)).computeIfAbsent(Objects.requireNonNullElse(selectors, List.of()),
         all -> pool.devices().stream().filter(device -> selects(all, pool.driver(), device))
             .collect(Collectors.groupingBy(device -> Objects.requireNonNull(pool.part(device.getName())), Collectors.counting())));
   }

@@ -82,7 +82,7 @@ final class GpuModels {
         return false;
       }
       Set<String> known = Set.copyOf(names());
-      before.forEach(model -> objectsByModel.computeIfPresent(model, (unused, objects) -> objects == 1 ? null : objects - 1));
+      before.forEach(model -> objectsByModel.computeIfPresent(model, (_, objects) -> objects == 1 ? null : objects - 1));
       after.forEach(model -> objectsByModel.merge(model, 1, Integer::sum));
       return !known.equals(names());
     }

@@ -74,7 +74,7 @@ public final class NodePools {
       treesByPool.clear();
       for (QueueInfo leaf : tree.queues().stream().filter(each -> tree.children(each.name()).isEmpty()).toList()) {
         String pool = ofQueue(leaf.name());
-        tree.path(leaf.name()).forEach(level -> poolsOfLeaves.computeIfAbsent(level.name(), unused -> new TreeSet<>()).add(pool));
+        tree.path(leaf.name()).forEach(level -> poolsOfLeaves.computeIfAbsent(level.name(), _ -> new TreeSet<>()).add(pool));
       }
     }
   }
@@ -89,7 +89,7 @@ public final class NodePools {
       return tree;
     }
     followTree();
-    return treesByPool.computeIfAbsent(pool, unused -> {
+    return treesByPool.computeIfAbsent(pool, _ -> {
       var divided = new QueueTree(new QueueListener() {});
       for (QueueInfo queue : tree.queues()) {
         divided.set(queue.name(), ofLeaves(queue.name()).equals(Set.of(pool)) || tree.defect(queue.name()) != null

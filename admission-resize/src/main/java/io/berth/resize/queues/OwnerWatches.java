@@ -112,7 +112,7 @@ public final class OwnerWatches {
     if (!requested.add(owner)) {
       return;
     }
-    KindWatch kind = kinds.computeIfAbsent(owner.groupKind(), unused -> new KindWatch(owner));
+    KindWatch kind = kinds.computeIfAbsent(owner.groupKind(), _ -> new KindWatch(owner));
     if (kind.listed || kind.unavailable) {
       toLookUp.add(owner);
       startLookUps();

@@ -137,7 +137,7 @@ final class Owners {
   }
 
   void setAbsent(Owner owner) {
-    absent.computeIfAbsent(owner.ref.key(), unused -> new HashMap<>(2)).put(owner.ref.uid(), owner);
+    absent.computeIfAbsent(owner.ref.key(), _ -> new HashMap<>(2)).put(owner.ref.uid(), owner);
   }
 
   void notFoundWithoutPods(OwnerRef ref) {

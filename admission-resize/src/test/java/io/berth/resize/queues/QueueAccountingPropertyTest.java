@@ -126,7 +126,7 @@ final class QueueAccountingPropertyTest {
     }
 
     void editPod(String name) {
-      ModelPod pod = pods.computeIfAbsent(name, unused -> new ModelPod());
+      ModelPod pod = pods.computeIfAbsent(name, _ -> new ModelPod());
       switch (pod.group.isEmpty() ? 0 : random.nextInt(10)) {
         case 0 -> pod.group = "g" + random.nextInt(GROUPS);
         case 1, 2 -> pod.bound = true;

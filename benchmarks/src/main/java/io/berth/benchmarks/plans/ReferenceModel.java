@@ -79,7 +79,7 @@ final class ReferenceModel {
     solver.getParameters().setNumWorkers(WORKERS).setCatchSigintSignal(false).setMaxPresolveIterations(1).setCpModelProbingLevel(0);
     Duration start = processorTime();
     ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
-    var unused = watch.scheduleAtFixedRate(() -> {
+    var _ = watch.scheduleAtFixedRate(() -> {
       if (processorTime().minus(start).compareTo(LIMIT) >= 0) {
         solver.stopSearch();
       }

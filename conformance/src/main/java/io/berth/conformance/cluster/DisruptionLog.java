@@ -116,7 +116,7 @@ final class DisruptionLog {
   }
 
   private Gang gang(String namespace) {
-    return byNamespace.computeIfAbsent(namespace, unused -> new Gang());
+    return byNamespace.computeIfAbsent(namespace, _ -> new Gang());
   }
 
   /** Returns a sink that passes on each state of an object, and whether it is gone. */

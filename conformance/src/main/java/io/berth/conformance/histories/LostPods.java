@@ -47,7 +47,7 @@ final class LostPods {
     if (told != null && told.object() instanceof Pod pod && belongsToJob(pod)) {
       String controller = pod.getMetadata().getOwnerReferences().get(0).getUid();
       if (told.before() instanceof Pod before && isLost(before, (Pod) told.after(), known)) {
-        Gap gap = gaps.computeIfAbsent(controller, unused -> new Gap());
+        Gap gap = gaps.computeIfAbsent(controller, _ -> new Gap());
         gap.lost.add(before);
         gap.lastSeen = now;
         gap.filled = Instant.MAX;

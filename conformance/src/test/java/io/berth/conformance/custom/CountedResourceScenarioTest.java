@@ -57,7 +57,7 @@ final class CountedResourceScenarioTest {
   /** Longer than a backoff, and much shorter than the five minutes after which a pod is retried without an event. */
   private static final Duration SOON = ofSeconds(15);
 
-  private enum Scope {
+  enum Scope {
     CLUSTER,
     NODE;
 

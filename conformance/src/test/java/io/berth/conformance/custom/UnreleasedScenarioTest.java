@@ -220,7 +220,7 @@ final class UnreleasedScenarioTest {
         return true;
       }
 
-      /** A pod may grow beside one other pod, or its disk. */
+      // A pod may grow beside one other pod, or its disk.
       @Override
       public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
         long others = node.pods().stream().filter(other -> !other.uid().equals(pod.uid())).count();

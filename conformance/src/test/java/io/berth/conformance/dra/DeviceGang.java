@@ -123,7 +123,7 @@ record DeviceGang(List<List<Part>> nodes, List<Member> members, List<Running> ru
       BitSet here = byNode.get(node);
       here.set(member);
       List<Member> together = here.stream().mapToObj(members::get).toList();
-      boolean fits = known.computeIfAbsent(List.of(node, together), unused -> fitOn(node, together)) && fitsFrom(member + 1, byNode, known);
+      boolean fits = known.computeIfAbsent(List.of(node, together), _ -> fitOn(node, together)) && fitsFrom(member + 1, byNode, known);
       here.clear(member);
       return fits;
     });

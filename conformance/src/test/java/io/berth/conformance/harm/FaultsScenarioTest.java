@@ -55,7 +55,7 @@ final class FaultsScenarioTest {
 
   private int refusedDeletions;
 
-  private enum Fault {
+  enum Fault {
     NO_RELEASE,
     NO_RELEASE_WITH_RESTARTS,
     REFUSED_PRE_BIND,
@@ -141,7 +141,7 @@ final class FaultsScenarioTest {
   }
 
   /** The faults that pass by themselves, each with its duration. */
-  private enum Disturbance {
+  enum Disturbance {
     NO_SLICE_FOR_A_MOMENT(5),
     NO_SLICE(20),
     NO_DEVICE_PLUGIN(20),

@@ -26,7 +26,7 @@ import java.util.List;
  *       NodeInfo node = snapshot.node(name);
  *       String rack = node == null ? null : node.labels().get("rack");
  *       if (rack != null) {
- *         nodesByRack.computeIfAbsent(rack, unused -> new ArrayList<>()).add(name);
+ *         nodesByRack.computeIfAbsent(rack, _ -> new ArrayList<>()).add(name);
  *       }
  *     }
  *     return nodesByRack.entrySet().stream().map(rack -> new Placement("rack=" + rack.getKey(), rack.getValue())).toList();

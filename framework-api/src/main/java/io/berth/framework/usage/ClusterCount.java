@@ -55,7 +55,7 @@ final class ClusterCount extends CountedResource implements PreFilterExtensions,
     this.capacity = capacity;
     this.dryRunKey = StateKey.ofImmutable(name);
     this.nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).byResource()
-        .computeIfAbsent(name, unused -> new LinkedHashMap<>());
+        .computeIfAbsent(name, _ -> new LinkedHashMap<>());
     this.needs.addListener((before, after) -> {
       count(before, -1);
       count(after, 1);
@@ -121,7 +121,7 @@ final class ClusterCount extends CountedResource implements PreFilterExtensions,
       if (request == null) {
         byRequest.put(other.uid(), new Winners(List.of(other), List.of()));
       } else if (!request.equals(own)) {
-        byRequest.computeIfAbsent(request, unused -> new Winners(new ArrayList<>(), victimsOf(request.request()))).pods.add(other);
+        byRequest.computeIfAbsent(request, _ -> new Winners(new ArrayList<>(), victimsOf(request.request()))).pods.add(other);
       }
     }
     return List.copyOf(byRequest.values());

@@ -36,7 +36,7 @@ final class AttributeValues {
     }
     attributes[place] = attribute;
     for (Object value : attribute.values()) {
-      int number = numbers.computeIfAbsent(new Value(attribute.kind(), value), unused -> devices.size());
+      int number = numbers.computeIfAbsent(new Value(attribute.kind(), value), _ -> devices.size());
       if (number == devices.size()) {
         devices.add(new BitSet());
       }

@@ -73,7 +73,7 @@ final class Bounds {
     for (int i = 0; i < needs.size(); i++) {
       for (AttributeValues constraint : needs.get(i).constraints()) {
         if (!constraint.isDistinct() && constraint.isCountable() && constraint.state().depth() == 0 && needs.get(i).count() > 0) {
-          positions.computeIfAbsent(constraint, unused -> new ArrayList<>()).add(i);
+          positions.computeIfAbsent(constraint, _ -> new ArrayList<>()).add(i);
         }
       }
     }
@@ -81,7 +81,7 @@ final class Bounds {
     positions.forEach((constraint, members) -> {
       Group group = new Group(members, members.stream().map(needs::get).toList());
       Shape shape = new Shape(constraint.devicesByValue(), group.needs.stream().map(Bounds::shapeOf).toList());
-      List<Group> alike = shapes.computeIfAbsent(shape, unused -> new ArrayList<>());
+      List<Group> alike = shapes.computeIfAbsent(shape, _ -> new ArrayList<>());
       // Two constraints on one need must not count it twice.
       if (alike.stream().flatMap(other -> other.positions.stream()).noneMatch(members::contains)) {
         alike.add(group);

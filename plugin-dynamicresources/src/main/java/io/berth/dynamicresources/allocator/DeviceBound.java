@@ -54,7 +54,7 @@ final class DeviceBound {
     for (Need need : needs) {
       for (AttributeValues constraint : need.constraints()) {
         if (constraint.isDistinct() && constraint.isCountable()) {
-          byConstraint.computeIfAbsent(constraint, unused -> new ArrayList<>()).add(need);
+          byConstraint.computeIfAbsent(constraint, _ -> new ArrayList<>()).add(need);
         }
       }
     }
@@ -89,7 +89,7 @@ final class DeviceBound {
       group.forEach(uncounted::remove);
       Map<Integer, BitSet> byValue = new LinkedHashMap<>();
       group.forEach(need -> need.devices().stream()
-          .forEach(place -> byValue.computeIfAbsent(constraint.firstValue(place), unused -> new BitSet()).set(place)));
+          .forEach(place -> byValue.computeIfAbsent(constraint.firstValue(place), _ -> new BitSet()).set(place)));
       int surplus = byValue.size() - group.stream().mapToInt(Need::count).sum();
       for (BitSet slots : byValue.values()) {
         slots.set(firstDummy, firstDummy + surplus);

@@ -153,13 +153,13 @@ final class Pruning {
   private SearchState stateAt(int claim, int request) throws SearchAborted {
     effort.spend(bookings.depth());
     List<Integer> devices = bookings.places().stream()
-        .mapToObj(place -> stateNumbers.computeIfAbsent(stateOf(place, claim), unused -> stateNumbers.size())).sorted().toList();
+        .mapToObj(place -> stateNumbers.computeIfAbsent(stateOf(place, claim), _ -> stateNumbers.size())).sorted().toList();
     Map<AttributeValues, Set<Attribute>> values = new HashMap<>();
     for (List<Option> alternatives : requestsFrom(claim, request)) {
       for (Option option : alternatives) {
         for (AttributeValues constraint : option.constraints) {
           if (constraint.state().depth() > 0) {
-            values.computeIfAbsent(constraint, unused -> Set.copyOf(constraint.state().chosen()));
+            values.computeIfAbsent(constraint, _ -> Set.copyOf(constraint.state().chosen()));
           }
         }
       }

@@ -139,12 +139,12 @@ final class Supplies {
   }
 
   private Supply supply(Key key, Supplier<Supply> creation) {
-    return byKey.computeIfAbsent(key, unused -> creation.get());
+    return byKey.computeIfAbsent(key, _ -> creation.get());
   }
 
   private Supply create(Key bin, String name, DoubleSupplier remainder) {
-    int kind = kinds.computeIfAbsent(DIGITS.matcher(name).replaceAll(""), unused -> kinds.size());
-    Supply supply = new Supply(all.size(), bins.computeIfAbsent(bin, unused -> bins.size()), kind, remainder);
+    int kind = kinds.computeIfAbsent(DIGITS.matcher(name).replaceAll(""), _ -> kinds.size());
+    Supply supply = new Supply(all.size(), bins.computeIfAbsent(bin, _ -> bins.size()), kind, remainder);
     all.add(supply);
     return supply;
   }

@@ -108,7 +108,7 @@ final class SupplyBound {
     this.supplies = supplies;
     this.shareable = shareable;
     this.effort = effort;
-    this.offered = IntStream.range(0, supplies.size()).mapToObj(unused -> new Amounts()).toArray(Amounts[]::new);
+    this.offered = IntStream.range(0, supplies.size()).mapToObj(_ -> new Amounts()).toArray(Amounts[]::new);
   }
 
   /** Returns false only if the needs cannot be met together. */
@@ -128,7 +128,7 @@ final class SupplyBound {
     Map<Object, Demand> demands = new LinkedHashMap<>();
     for (Need need : needs) {
       if (need.count() > 0 && !need.hasAdminAccess()) {
-        Demand demand = demands.computeIfAbsent(List.of(need.drawKey(), need.devices()), unused -> new Demand(need));
+        Demand demand = demands.computeIfAbsent(List.of(need.drawKey(), need.devices()), _ -> new Demand(need));
         effort.spend(demand.needs == 0 ? need.devices().cardinality() : 1);
         demand.needs++;
         demand.count += need.count();

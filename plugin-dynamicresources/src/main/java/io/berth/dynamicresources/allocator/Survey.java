@@ -112,7 +112,7 @@ final class Survey {
   private Option option(int claim, WishState state, List<AttributeValues> constraints) {
     Wish wish = state.wish();
     return new Option(claim, state, constraints.stream().filter(values -> values.state().constraint().applies()[wish.number]).toList(),
-        draws.computeIfAbsent(List.of(wish.adminAccess, wish.capacity), unused -> new Supplies.Draw[candidates.size()]));
+        draws.computeIfAbsent(List.of(wish.adminAccess, wish.capacity), _ -> new Supplies.Draw[candidates.size()]));
   }
 
   /** Adds the device to the option if it passes the checks of the search, which are made in the same order here. */
@@ -174,7 +174,7 @@ final class Survey {
       CounterUse use = counterUse(place);
       Object counters = use == null ? List.of() : PoolAccess.signature(candidates.pools().get(pools[place]).model(), use);
       Object shares = shareable.get(place) ? List.of(device(place).id().driver(), device(place).capacities(), usage(place)) : List.of();
-      classes[place] = numbers.computeIfAbsent(List.of(roles.get(place), counters, shares), unused -> numbers.size());
+      classes[place] = numbers.computeIfAbsent(List.of(roles.get(place), counters, shares), _ -> numbers.size());
     }
   }
 

@@ -83,6 +83,6 @@ final class SharedTimeLimit {
   }
 
   private Attempt attemptOf(String job) {
-    return byJob.computeIfAbsent(job, unused -> new Attempt());
+    return byJob.computeIfAbsent(job, _ -> new Attempt());
   }
 }

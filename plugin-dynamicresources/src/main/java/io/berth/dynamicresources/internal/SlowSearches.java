@@ -121,7 +121,7 @@ public final class SlowSearches {
     boolean wasHard =
         clock.work().compareTo(LEAST_FAIR_TRY) >= 0 && (!clock.isUp() || clock.work().compareTo(limit.dividedBy(FAIR_TRY)) >= 0);
     if (wasHard && (clock.isUp() || outcome instanceof Allocated)) {
-      byNode.keySet().forEach(node -> byNode.computeIfPresent(node, (unused, all) -> unexpired(all)));
+      byNode.keySet().forEach(node -> byNode.computeIfPresent(node, (_, all) -> unexpired(all)));
       byNode.merge(question.node.name(), List.of(new Entry(inputOf(question), outcome, timers.nanoTime())),
           (older, newest) -> Stream.concat(newest.stream(), older.stream()).limit(MOST_PER_NODE).toList());
     }

@@ -347,7 +347,7 @@ public final class FairShare
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
     if (cause == EvictionCause.RECLAIM) {
-      return (unused, victim, node) -> protectionOfOrphan(victim);
+      return (_, victim, node) -> protectionOfOrphan(victim);
     }
     return cause == EvictionCause.PLAN_MOVE ? VictimEligibility.ALL : victimsOf(preemptor);
   }

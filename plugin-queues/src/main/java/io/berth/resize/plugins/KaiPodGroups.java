@@ -233,9 +233,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       case POSSIBLE -> Optional
           .of("its pods got no PodGroup within a minute, and are placed without one; check that KAI's pod-grouper runs "
               + "for the scheduler " + pod.schedulerName() + ", or add the annotation " + AnnotationKeys.SKIP_POD_GROUPER + ": \"true\"")
-          .filter(unused -> waitForPodGrouper && pod.nodeName().isEmpty());
+          .filter(_ -> waitForPodGrouper && pod.nodeName().isEmpty());
       case NEEDED -> Optional.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
-          + "argument waitForPodGrouper of " + NAME).filter(unused -> job.gangOwner() == null);
+          + "argument waitForPodGrouper of " + NAME).filter(_ -> job.gangOwner() == null);
     };
   }
 

@@ -48,7 +48,7 @@ final class QueueVictimRules {
   VictimEligibility victimsOf(PodInfo preemptor) {
     String queue = queues.job(preemptor).membership().queue();
     QueuePod pending = queues.counted(preemptor);
-    return (unused, victim, node) -> {
+    return (_, victim, node) -> {
       QueuePod known = accounting.pod(victim.key());
       // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
       QueuePod counted = known == null && handle.pod(victim.key()) == null ? queues.uncounted(victim) : known;
@@ -68,10 +68,10 @@ final class QueueVictimRules {
   VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
     return switch (cause) {
       case PREEMPTION, RESIZE -> victimsOf(preemptor);
-      case RECLAIM -> (unused, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
+      case RECLAIM -> (_, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
       case PLAN_MOVE -> VictimEligibility.ALL;
       case PLAN_EVICTION -> victimsOf(preemptor)
-          .and((unused, victim, node) -> queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
+          .and((_, victim, node) -> queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
               ? PreemptionEligibility.ELIGIBLE
               : NOT_LOWER);
     };

@@ -188,7 +188,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   /** Allows every victim. A rule other than {@link VictimEligibility#ALL} keeps dry runs from being cached across a change of ranks. */
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor) {
-    return ranked.isEmpty() ? VictimEligibility.ALL : (unused, victim, node) -> PreemptionEligibility.ELIGIBLE;
+    return ranked.isEmpty() ? VictimEligibility.ALL : (_, victim, node) -> PreemptionEligibility.ELIGIBLE;
   }
 
   /** The scheduling queue can restore its order only if one call names all pods whose rank has changed. */

@@ -43,7 +43,7 @@ final class ResourceTaints {
 
   private boolean isOnANode(String key) {
     return taintedByKey.computeIfAbsent(key,
-        unused -> dryRun.nodes().flatMap(node -> node.taints().stream()).anyMatch(taint -> taint.key().equals(key)));
+        _ -> dryRun.nodes().flatMap(node -> node.taints().stream()).anyMatch(taint -> taint.key().equals(key)));
   }
 
   /** Returns whether a pod went without a toleration that the cluster might add. */

@@ -33,7 +33,7 @@ final class BudgetCoverage {
     var covered = new Covered(label, Budgets.covering(budget), new TreeMap<>());
     podsOfNamespace.stream().filter(covered.selector).forEach(pod -> covered.pods.put(ObjectKey.of(pod), pod));
     byBudget.put(key, covered);
-    byLabel.computeIfAbsent(label, unused -> new TreeMap<>()).put(key, covered);
+    byLabel.computeIfAbsent(label, _ -> new TreeMap<>()).put(key, covered);
   }
 
   void remove(ObjectKey budget) {

@@ -82,7 +82,7 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
     }
     watches.add(watch);
     if (!lifetime.isZero()) {
-      var unused = threads.main().schedule(() -> end(watch), lifetime.toSeconds(), TimeUnit.SECONDS);
+      var _ = threads.main().schedule(() -> end(watch), lifetime.toSeconds(), TimeUnit.SECONDS);
     }
   }
 

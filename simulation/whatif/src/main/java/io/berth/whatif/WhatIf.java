@@ -197,7 +197,7 @@ public final class WhatIf {
    */
   public WhatIf withConfiguration(SchedulerConfiguration configuration) {
     return with(copy -> {
-      copy.configuration = unused -> configuration;
+      copy.configuration = _ -> configuration;
       copy.configured = true;
       copy.configurationName = "the scheduler configuration";
     });
@@ -377,7 +377,7 @@ public final class WhatIf {
     List<String> names = List.of(Profile.DEFAULT_SCHEDULER_NAME);
     WhatIf asked = setup.configured
         ? this
-        : with(copy -> copy.configuration = unused -> SchedulerConfiguration.ofDefaults(names, QueuesQuestion.withQueues(setup.plugins)));
+        : with(copy -> copy.configuration = _ -> SchedulerConfiguration.ofDefaults(names, QueuesQuestion.withQueues(setup.plugins)));
     return asked.answer(Session::queues);
   }
 

@@ -66,7 +66,7 @@ final class Attempt {
   boolean scheduleBesideNominatedPods() {
     Wakeups.addIfAbsent(pods, pending.pod());
     Function<FilterPlugin, Status> filter =
-        unused -> bench.handle().runner().runFilterPluginsWithNominatedPods(state, pending, bench.cache().node(NODE));
+        _ -> bench.handle().runner().runFilterPluginsWithNominatedPods(state, pending, bench.cache().node(NODE));
     boolean gated = bench.plugin() instanceof PreEnqueuePlugin gate && !gate.preEnqueue(pending).isSuccess();
     return !gated && fits(bench, state, pending, NODE, filter) && reserve();
   }

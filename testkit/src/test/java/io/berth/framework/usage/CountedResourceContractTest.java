@@ -51,7 +51,7 @@ final class CountedResourceContractTest {
         .addToData("a", Integer.toString(random.nextInt(9))).addToData("b", Integer.toString(random.nextInt(1, 6))).build());
   }
 
-  private abstract static class DryRuns extends PreFilterContract<CountedResource> {
+  abstract static class DryRuns extends PreFilterContract<CountedResource> {
     @Override
     protected PodFixture shapePod(PodFixture pod, RandomGenerator random) {
       return withNeeds(pod, random);
@@ -68,7 +68,7 @@ final class CountedResourceContractTest {
     }
   }
 
-  private abstract static class Events extends EnqueueContract<CountedResource> {
+  abstract static class Events extends EnqueueContract<CountedResource> {
     @Override
     protected PodFixture shapePod(PodFixture pod, RandomGenerator random) {
       return withNeeds(pod, random);

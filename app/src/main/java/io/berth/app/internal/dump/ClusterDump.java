@@ -78,8 +78,8 @@ public final class ClusterDump {
   private List<List<WatchScope<?>>> versionsByKind(List<WatchScope<?>> ofPlugins) {
     List<ResourceKind<?>> builtIn = ManifestReader.builtInKinds();
     Map<Object, List<WatchScope<?>>> versions = new LinkedHashMap<>();
-    builtIn.forEach(kind -> versions.computeIfAbsent(kind.type(), unused -> new ArrayList<>()).add(kind.all()));
-    customWorkloads.forEach(kind -> versions.computeIfAbsent(kind.group() + kind.kind(), unused -> new ArrayList<>()).add(kind.all()));
+    builtIn.forEach(kind -> versions.computeIfAbsent(kind.type(), _ -> new ArrayList<>()).add(kind.all()));
+    customWorkloads.forEach(kind -> versions.computeIfAbsent(kind.group() + kind.kind(), _ -> new ArrayList<>()).add(kind.all()));
     ofPlugins.stream().filter(scope -> !builtIn.contains(scope.kind())).forEach(scope -> versions.put(scope, List.of(scope)));
     return List.copyOf(versions.values());
   }

@@ -39,7 +39,7 @@ final class ServedKinds {
   }
 
   private JsonNode read(String path) {
-    return byPath.computeIfAbsent(path, unused -> {
+    return byPath.computeIfAbsent(path, _ -> {
       try {
         return JsonMapper.shared().readTree(requireNonNullElse(client.raw(path), "{}"));
       } catch (KubernetesClientException | JacksonException unknown) {

@@ -31,7 +31,7 @@ public final class ProcessMetrics implements AutoCloseable {
     new UptimeMetrics().bindTo(registry);
     registerBuildInfo(registry);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      FunctionCounter.builder("process_cpu_seconds_total", ProcessMetrics.class, unused -> system.getProcessCpuTime() / 1e9)
+      FunctionCounter.builder("process_cpu_seconds_total", ProcessMetrics.class, _ -> system.getProcessCpuTime() / 1e9)
           .description("User and system CPU time in seconds.")
           .register(registry);
       gauge(registry, "process_open_fds", "Open file descriptors.", system::getOpenFileDescriptorCount);

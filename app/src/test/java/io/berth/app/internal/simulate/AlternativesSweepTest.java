@@ -126,7 +126,7 @@ class AlternativesSweepTest {
       int[] places = IntStream.range(0, nodes.size()).flatMap(index -> {
         Node node = nodes.get(index);
         int free = node.gpus - gpusOf(gone.negate().and(pod -> pod.node == index));
-        return IntStream.range(0, free / node.gpusPerMember).map(unused -> node.gpusPerMember);
+        return IntStream.range(0, free / node.gpusPerMember).map(_ -> node.gpusPerMember);
       }).sorted().limit(members).toArray();
       return places.length < members ? NEVER : IntStream.of(places).sum();
     }

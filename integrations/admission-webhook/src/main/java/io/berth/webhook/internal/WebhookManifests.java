@@ -109,7 +109,7 @@ public final class WebhookManifests {
     if (!queue.matches("[a-z0-9]([-a-z0-9.]*[a-z0-9])?")) {
       throw new IllegalArgumentException("invalid queue name \"" + queue + "\"; use the metadata.name of a Queue");
     }
-    namespacesByQueue.computeIfAbsent(queue, unused -> new ArrayList<>())
+    namespacesByQueue.computeIfAbsent(queue, _ -> new ArrayList<>())
         .addAll(namespaces.stream().map(WebhookScope::requireNamespace).toList());
     return this;
   }

@@ -126,7 +126,7 @@ final class PodWarnings {
     var port = new Port(at.path(""), Objects.requireNonNullElse(given.getHostIP(), ""), Objects.requireNonNullElse(given.getHostPort(), 0));
     at.addIf(!port.hostIp.isEmpty() && port.hostPort == 0, "", "hostIP set without hostPort");
     String key = given.getContainerPort() + "/" + Objects.requireNonNullElse(given.getProtocol(), "TCP");
-    List<Port> others = ports.computeIfAbsent(key, unused -> new ArrayList<>());
+    List<Port> others = ports.computeIfAbsent(key, _ -> new ArrayList<>());
     others.stream().flatMap(other -> conflict(port, other).map(how -> how + " port definition with " + other.path).stream())
         .findFirst().ifPresent(text -> at.add("", text));
     others.add(port);

@@ -51,7 +51,7 @@ final class GaugeOwner {
   }
 
   private Map<Meter.Id, Object> owners() {
-    return OWNERS.computeIfAbsent(registry, unused -> new HashMap<>());
+    return OWNERS.computeIfAbsent(registry, _ -> new HashMap<>());
   }
 
   void close() {

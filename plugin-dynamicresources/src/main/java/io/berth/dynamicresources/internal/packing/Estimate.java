@@ -64,7 +64,7 @@ final class Estimate {
   }
 
   PodFit fitOf(Demand demand) {
-    return fits.computeIfAbsent(demand, unused -> new PodFit(this, demand));
+    return fits.computeIfAbsent(demand, _ -> new PodFit(this, demand));
   }
 
   void countResult() {
@@ -72,7 +72,7 @@ final class Estimate {
   }
 
   GpuState gpuState(GpuKind kind, Amounts left) {
-    return gpuStates.computeIfAbsent(new GpuKey(kind, left), unused -> new GpuState(kind, left, gpuStates.size()));
+    return gpuStates.computeIfAbsent(new GpuKey(kind, left), _ -> new GpuState(kind, left, gpuStates.size()));
   }
 
   /** Returns the node's state, with the GPUs in the order of the stock. */

@@ -41,7 +41,7 @@ final class GpuKind {
 
   /** Returns the kind of those GPUs on which the next ask has these options. */
   GpuKind refinedBy(List<Option> options) {
-    return refinements.computeIfAbsent(options, unused -> {
+    return refinements.computeIfAbsent(options, _ -> {
       List<List<Option>> longer = new ArrayList<>(optionsByAsk);
       longer.add(options);
       return new GpuKind(layout, longer);

@@ -28,7 +28,7 @@ final class Inventory {
 
   /** Returns the ask's number, and adds the ask if it is new. */
   int numberOf(Ask ask) {
-    return askNumbers.computeIfAbsent(ask, unused -> {
+    return askNumbers.computeIfAbsent(ask, _ -> {
       asks.add(ask);
       return asks.size() - 1;
     });

@@ -69,7 +69,7 @@ final class PlanRefusals {
       List<SnapshotPod> core = coreOf(job);
       Object shape = Arrays.asList(core.stream().map(RoomEstimate::needs).toList(), first.priority(),
           first.requiredNodeAffinity(), first.tolerations(), pool);
-      answer(first, isClusterFull(first) ? NO_PLAN : byShape.computeIfAbsent(shape, unused -> {
+      answer(first, isClusterFull(first) ? NO_PLAN : byShape.computeIfAbsent(shape, _ -> {
         List<SnapshotNode> nodes = suitableNodes(snapshot, job.get(0), pool);
         return rules.causeFor(core, nodes).orElse(NO_PLAN);
       }));

@@ -21,7 +21,7 @@ final class RuleReasons {
 
   void add(RuleRefusals.Refused refused) {
     PodInfo preemptor = refused.preemptor();
-    byPods.computeIfAbsent(preemptor == null ? ANY_POD : similarityOf(preemptor), unused -> new HashMap<>())
+    byPods.computeIfAbsent(preemptor == null ? ANY_POD : similarityOf(preemptor), _ -> new HashMap<>())
         .putIfAbsent(refused.node(), refused.reason());
   }
 

@@ -64,7 +64,7 @@ public final class OrderedSets {
     int first = spec == null ? set.firstKey() : ReplicaNames.firstOrdinalOf(spec);
     int seconds = spec == null || reportsAvailable(pod, set.size()) ? 0 : requireNonNullElse(spec.getMinReadySeconds(), 0);
     return ordinal(pod) <= first ? Instant.MIN
-        : availability.computeIfAbsent(ControllerRef.keyOf(pod), unused -> availabilityOf(set, first, seconds)).getOrDefault(
+        : availability.computeIfAbsent(ControllerRef.keyOf(pod), _ -> availabilityOf(set, first, seconds)).getOrDefault(
             ordinal(pod) - 1,
             Instant.MAX);
   }

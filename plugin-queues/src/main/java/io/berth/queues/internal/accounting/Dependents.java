@@ -98,13 +98,13 @@ public final class Dependents {
     unfile(key);
     Set<Parent> parents = parentsOf(key);
     parentsByKey.put(key, parents);
-    parents.forEach(parent -> keysByParent.computeIfAbsent(parent, unused -> new TreeSet<>()).add(key));
+    parents.forEach(parent -> keysByParent.computeIfAbsent(parent, _ -> new TreeSet<>()).add(key));
   }
 
   private void unfile(String key) {
     Set<Parent> parents = parentsByKey.remove(key);
     if (parents != null) {
-      parents.forEach(parent -> keysByParent.computeIfPresent(parent, (unused, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
+      parents.forEach(parent -> keysByParent.computeIfPresent(parent, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
     }
   }
 

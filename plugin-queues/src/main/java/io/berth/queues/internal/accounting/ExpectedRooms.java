@@ -70,7 +70,7 @@ public final class ExpectedRooms {
   }
 
   private List<String> promise(Map<String, List<PodInfo>> byNode) {
-    byNode.forEach((node, pods) -> promisedByNode.computeIfAbsent(node, unused -> new ArrayList<>()).addAll(pods));
+    byNode.forEach((node, pods) -> promisedByNode.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(pods));
     return List.copyOf(byNode.keySet());
   }
 

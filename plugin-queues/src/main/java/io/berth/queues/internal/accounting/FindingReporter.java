@@ -55,7 +55,7 @@ public final class FindingReporter {
     Map<String, Boolean> before = requireNonNullElse(seen.remove(key), Map.of());
     for (Finding finding : findingsOf.apply(key)) {
       Boolean reported = before.get(finding.reason());
-      seen.computeIfAbsent(key, unused -> new HashMap<>()).put(finding.reason(), reported != null);
+      seen.computeIfAbsent(key, _ -> new HashMap<>()).put(finding.reason(), reported != null);
       if (reported == null) {
         changed.add(key);
       } else if (!reported) {

@@ -103,7 +103,7 @@ public final class JobRoomInQueues {
   private void index(JobRoom hold, Sums sums) {
     hold.arriving().forEach(member -> SetMaps.add(byMemberUid, member.pod().uid(), hold));
     sums.gone.forEach(key -> SetMaps.add(byGoneKey, key, hold));
-    sums.demand.keySet().forEach(queue -> byQueue.computeIfAbsent(queue, unused -> new HoldSamples()).add(hold));
+    sums.demand.keySet().forEach(queue -> byQueue.computeIfAbsent(queue, _ -> new HoldSamples()).add(hold));
     if (hold.arriving().get(0).standIn() && !hold.isOfVacancies() && !LongRunning.restartsAlways(hold.arriving().get(0).pod())) {
       sums.demand.keySet().forEach(queue -> SetMaps.add(ofLostPods, queue, hold));
     }
@@ -275,7 +275,7 @@ public final class JobRoomInQueues {
 
   /** Lets the pod try all remedies again when this hold ends. */
   public void startOverAfter(JobRoom hold, PodInfo pod) {
-    behind.computeIfAbsent(hold, unused -> new LinkedHashMap<>()).put(pod.uid(), pod);
+    behind.computeIfAbsent(hold, _ -> new LinkedHashMap<>()).put(pod.uid(), pod);
   }
 
   private void startOver(Collection<PodInfo> pods) {

@@ -99,7 +99,7 @@ public final class MemberPlaces {
       for (Map.Entry<Size, Deque<PodInfo>> equal : unplaced.entrySet()) {
         Size size = equal.getKey();
         while (!equal.getValue().isEmpty() && fits(equal.getValue().element(), size, room)) {
-          places.computeIfAbsent(room.node.name(), unused -> new ArrayList<>()).add(equal.getValue().remove());
+          places.computeIfAbsent(room.node.name(), _ -> new ArrayList<>()).add(equal.getValue().remove());
           room = new Room(room.node, room.requested.plus(size.requests), room.freeGpus - size.gpus);
         }
       }
@@ -109,7 +109,7 @@ public final class MemberPlaces {
   }
 
   boolean fitsAny(List<PodInfo> members, Room room) {
-    return members.stream().anyMatch(member -> fits(member, sizes.computeIfAbsent(member.uid(), unused -> sizeOf(member)), room));
+    return members.stream().anyMatch(member -> fits(member, sizes.computeIfAbsent(member.uid(), _ -> sizeOf(member)), room));
   }
 
   private Size sizeOf(PodInfo member) {

@@ -73,7 +73,7 @@ public final class NodeGpus {
   public void followClaimsOn(NodeInfo node) {
     node.pods().stream().filter(NodeNeeds::hasClaims).map(pod -> requireNonNullElseGet(queues.counted(pod), () -> QueuePod.of(pod)))
         .flatMap(pod -> pod.claims().stream())
-        .forEach(claim -> nodesByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(node.name()));
+        .forEach(claim -> nodesByClaim.computeIfAbsent(claim, _ -> new HashSet<>()).add(node.name()));
   }
 
   private Row count(NodeInfo node) {
@@ -115,7 +115,7 @@ public final class NodeGpus {
       places.clear();
     }
     return places.computeIfAbsent(gpus,
-        unused -> snapshot.nodes().stream().mapToLong(node -> (long) (of(node).free / gpus + TOLERANCE)).sum());
+        _ -> snapshot.nodes().stream().mapToLong(node -> (long) (of(node).free / gpus + TOLERANCE)).sum());
   }
 
   /** For {@link GpuPool#NO_NODE}, any node may have changed. */

@@ -119,7 +119,7 @@ public final class NodeOutages {
     var offer = new Offer(known.node, gpus.openOn(name).doubleValue());
     update(name, offer);
     if (!handle.planning().isSynced()) { // slices may be listed after their node
-      outages.computeIfPresent(name, (unused, outage) -> new Outage(new Offer(outage.before.node, offer.gpus), outage.end));
+      outages.computeIfPresent(name, (_, outage) -> new Outage(new Offer(outage.before.node, offer.gpus), outage.end));
     }
   }
 

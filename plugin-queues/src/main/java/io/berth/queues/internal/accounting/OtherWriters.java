@@ -42,7 +42,7 @@ final class OtherWriters {
 
   /** Records a successful write, with the resource versions before and after it. */
   void wrote(String queue, String base, String result, Object content) {
-    Writes writes = byQueue.computeIfAbsent(queue, unused -> new Writes());
+    Writes writes = byQueue.computeIfAbsent(queue, _ -> new Writes());
     writes.know(base);
     writes.know(result);
     writes.content = content;

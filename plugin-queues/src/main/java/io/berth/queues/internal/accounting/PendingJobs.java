@@ -136,7 +136,7 @@ public final class PendingJobs {
       if (job.gang() != null) {
         byCoreKey.put(member.key(), entry);
       }
-      member.claims().forEach(claim -> podKeysByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(member.key()));
+      member.claims().forEach(claim -> podKeysByClaim.computeIfAbsent(claim, _ -> new HashSet<>()).add(member.key()));
     }
     return entry;
   }

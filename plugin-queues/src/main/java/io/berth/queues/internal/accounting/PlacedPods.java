@@ -51,9 +51,9 @@ public final class PlacedPods {
       keysByNode.computeIfPresent(before.node, (node, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
     }
     if (after != null && !after.equals(before)) {
-      keys.computeIfAbsent(after.section, unused -> new TreeMap<>()).computeIfAbsent(after.priority, unused -> new LinkedHashSet<>())
+      keys.computeIfAbsent(after.section, _ -> new TreeMap<>()).computeIfAbsent(after.priority, _ -> new LinkedHashSet<>())
           .add(key);
-      keysByNode.computeIfAbsent(after.node, unused -> new LinkedHashSet<>()).add(key);
+      keysByNode.computeIfAbsent(after.node, _ -> new LinkedHashSet<>()).add(key);
       if (before != null && after.section.preemptible && (!after.section.equals(before.section) || after.priority < before.priority)) {
         onReclassified.accept(after.section.queue);
       }

@@ -42,7 +42,7 @@ public final class PlacementQuestions {
     Set<NodeNeeds> seen = new HashSet<>();
     List<PodInfo> kinds = members.stream().filter(pod -> seen.add(NodeNeeds.of(pod))).toList();
     Map<String, Long> costs = new HashMap<>();
-    return node -> costs.computeIfAbsent(node, unused -> queues.demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
+    return node -> costs.computeIfAbsent(node, _ -> queues.demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
         .get(QueueResource.GPU).movePointRight(6).longValue());
   }
 

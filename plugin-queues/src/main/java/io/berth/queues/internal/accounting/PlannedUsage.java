@@ -353,11 +353,11 @@ public final class PlannedUsage {
     if (before != null) {
       rollUp(before, QueueUsage.ZERO.minus(before.amount));
       before.reservedClaims.forEach(
-          claim -> winnersByClaim.computeIfPresent(claim, (unused, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
+          claim -> winnersByClaim.computeIfPresent(claim, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
     }
     if (after != null) {
       rollUp(after, after.amount);
-      after.reservedClaims.forEach(claim -> winnersByClaim.computeIfAbsent(claim, unused -> new LinkedHashSet<>()).add(key));
+      after.reservedClaims.forEach(claim -> winnersByClaim.computeIfAbsent(claim, _ -> new LinkedHashSet<>()).add(key));
     }
     if (before != null && (after == null || after.reservedClaims.isEmpty() || !after.path.equals(before.path))) {
       winnersWithAnyOf(before.reservedClaims).toList().forEach(this::podChanged); // the next of them pays for a shared claim

@@ -135,7 +135,7 @@ public final class RunningJobs {
     if (own.isEmpty() || (job.minimum() <= 1 && job.leaders() == 0 && !job.composite())) {
       return own;
     }
-    return oldestCheckpoints.computeIfAbsent(job, unused -> job.members().stream()
+    return oldestCheckpoints.computeIfAbsent(job, _ -> job.members().stream()
         .map(member -> lastCheckpoint(member).orElseGet(() -> start(member))).min(Comparator.naturalOrder()));
   }
 

@@ -96,7 +96,7 @@ public final class Vacancies {
       findPredecessors(vacancy);
       SetMaps.add(byNode, vacancy.pod.nodeName(), vacancy);
       SetMaps.add(byQueue, vacancy.membership.queue(), vacancy);
-      byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
+      byService.computeIfAbsent(vacancy.replica.service(), _ -> new CopyOnWriteArrayList<>()).add(vacancy);
       setHeir(vacancy, null);
     }
   }
@@ -117,7 +117,7 @@ public final class Vacancies {
     SetMaps.remove(unfilled, vacancy.replica, vacancy);
     vacancy.uidsOfHeirs().forEach(uid -> SetMaps.remove(byHeirUid, uid, vacancy));
     vacancy.podAndPredecessors().forEach(pod -> SetMaps.remove(byPodKey, pod.key(), vacancy));
-    byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+    byService.computeIfPresent(vacancy.replica.service(), (_, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
     allSums.forEach(sums -> sums.remove(vacancy));
     if (!isGone(vacancy)) { // a pod that hangs counts in full again
       queues.accounting().tree().path(vacancy.membership.queue()).forEach(queue -> queues.publisher().usageChanged(queue.name()));
@@ -240,7 +240,7 @@ public final class Vacancies {
     vacancy.heir = heir;
     vacancy.rest = vacancy.isPartlyFilled() ? PartialRoom.standInFor(vacancy, handle.effectiveRequests()) : null;
     if (heir == null) {
-      unfilled.computeIfAbsent(vacancy.replica, unused -> new TreeSet<>(Vacancy.OLDEST_FIRST)).add(vacancy);
+      unfilled.computeIfAbsent(vacancy.replica, _ -> new TreeSet<>(Vacancy.OLDEST_FIRST)).add(vacancy);
     } else {
       SetMaps.remove(unfilled, vacancy.replica, vacancy);
     }

@@ -122,7 +122,7 @@ final class LostJobHolds {
       return;
     }
     Instant now = handle.timers().now();
-    Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, ages.since(pod)));
+    Loss loss = byController.computeIfAbsent(controller, _ -> new Loss(now, ages.since(pod)));
     loss.lost.add(view.withQueueLabels(pod));
     loss.devices.put(pod.uid(), heldRoom.devicesOf(pod));
     loss.lastGone = Collections.max(List.of(loss.lastGone, now, LeavingPods.endOfGrace(pod).orElse(now)));

@@ -94,7 +94,7 @@ final class NewNodeRoom {
     List<PodInfo> placed = new ArrayList<>();
     for (PodInfo member : members) {
       Deque<String> fitting =
-          nodesByNeeds.computeIfAbsent(EmptyCluster.of(handle).needsOf(member), unused -> fitting(member, nodes, trial));
+          nodesByNeeds.computeIfAbsent(EmptyCluster.of(handle).needsOf(member), _ -> fitting(member, nodes, trial));
       while (!fitting.isEmpty() && !trial.place(member, fitting.element()).isSuccess()) {
         fitting.remove();
       }

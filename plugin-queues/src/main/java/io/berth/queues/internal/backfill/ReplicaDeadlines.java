@@ -85,7 +85,7 @@ final class ReplicaDeadlines {
       }
       String group = PodControllers.groupIndexOf(each.pod());
       if (group != null) {
-        byGroup.computeIfAbsent(group, unused -> new ArrayList<>()).add(each);
+        byGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(each);
       }
     }
     for (List<Vacancy> group : byGroup.values()) {

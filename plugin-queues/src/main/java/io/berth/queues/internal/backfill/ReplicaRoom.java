@@ -108,7 +108,7 @@ final class ReplicaRoom {
 
   private Part partOf(Vacancy place) {
     String service = place.replica.service();
-    Parts parts = partsByService.computeIfAbsent(service, unused -> new Parts(new HashMap<>(), new ArrayList<>()));
+    Parts parts = partsByService.computeIfAbsent(service, _ -> new Parts(new HashMap<>(), new ArrayList<>()));
     return parts.byNode.computeIfAbsent(place.pod().nodeName(), node -> {
       if (parts.byNode.size() == NODES_IN_A_PART * parts.all.size()) {
         parts.all.add(new Part(service, parts.all.size() + 1));

@@ -82,7 +82,7 @@ final class ReplicaSizes {
 
   private Tally tallyBeside(Vacancy old) {
     long wanted = controllers.wantedBeside(old.replica, old.pod()).count();
-    return byService.compute(old.replica.service(), (unused, kept) -> kept != null && kept.wanted == wanted ? kept : newTally(old, wanted));
+    return byService.compute(old.replica.service(), (_, kept) -> kept != null && kept.wanted == wanted ? kept : newTally(old, wanted));
   }
 
   private Tally newTally(Vacancy old, long wanted) {

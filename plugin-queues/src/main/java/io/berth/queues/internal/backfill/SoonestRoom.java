@@ -124,7 +124,7 @@ final class SoonestRoom {
   @Nullable Room find(int likelyEnds) {
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
     List<PodInfo> further = VictimPrefixSearch.shortest(beyondBounds(order), likelyEnds,
-        pods -> !byLength.computeIfAbsent(pods.size(), unused -> placeWithout(pods)).isEmpty());
+        pods -> !byLength.computeIfAbsent(pods.size(), _ -> placeWithout(pods)).isEmpty());
     if (further == null) {
       return null;
     }

@@ -93,7 +93,7 @@ final class VacancyMatcher {
     this.pods = pods;
     this.sizes = sizes;
     retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
-    vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
+    vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), _ -> new Service()).changedPlaces.add(place));
     vacancies.identifyWith(this::replicaUnlessSurplus);
     shortcutCheck.addAudit(() -> services.forEach(this::audit));
   }
@@ -169,7 +169,7 @@ final class VacancyMatcher {
   }
 
   private void rank(Vacancy place, Service service) {
-    Position position = service.positions.computeIfAbsent(place.replica, unused -> readPods(new Position(place)));
+    Position position = service.positions.computeIfAbsent(place.replica, _ -> readPods(new Position(place)));
     position.newest = place.number() > position.newest.number() ? place : position.newest;
     position.matching.setOpen(place, isOpen(place));
     service.changedPositions.add(position);

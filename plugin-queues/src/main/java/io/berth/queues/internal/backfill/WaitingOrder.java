@@ -307,7 +307,7 @@ final class WaitingOrder {
 
   private void pause(Waiter waiter, Object key, Pause ifNone) {
     leaveLane(waiter);
-    pauses.computeIfAbsent(key, unused -> ifNone).waiters.add(waiter);
+    pauses.computeIfAbsent(key, _ -> ifNone).waiters.add(waiter);
   }
 
   private static String kin(PodInfo pod) {

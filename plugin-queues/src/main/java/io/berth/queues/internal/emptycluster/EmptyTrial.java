@@ -173,7 +173,7 @@ final class EmptyTrial {
   }
 
   private void rejected(NodeInfo node, Status status) {
-    rejections.computeIfAbsent(status, unused -> new ArrayList<>()).add(node);
+    rejections.computeIfAbsent(status, _ -> new ArrayList<>()).add(node);
   }
 
   private boolean lacksRoom(Status status) {

@@ -28,7 +28,7 @@ record MemberKind(PodNeeds needs, List<PodInfo> members) {
     boolean shareVolumes = each.stream().map(PodNeeds::volumes).distinct().count() == 1;
     for (int i = 0; i < pods.size(); i++) {
       PodNeeds own = each.get(i);
-      bySize.computeIfAbsent(shareVolumes ? own : own.with(own.requests(), List.of()), unused -> new ArrayList<>()).add(pods.get(i));
+      bySize.computeIfAbsent(shareVolumes ? own : own.with(own.requests(), List.of()), _ -> new ArrayList<>()).add(pods.get(i));
     }
     List<MemberKind> kinds = new ArrayList<>();
     bySize.forEach((needs, equal) -> {

@@ -126,7 +126,7 @@ public final class GroupObjects<T extends HasMetadata> {
       }
       return new Resolution.Blocked("PodGroup " + key + " " + whyMissing(informer, kind, link));
     }
-    Tree tree = trees.computeIfAbsent(key, unused -> tree(object));
+    Tree tree = trees.computeIfAbsent(key, _ -> tree(object));
     try {
       if (tree.root == null) {
         return new Resolution.Blocked("PodGroup " + key + ": " + tree.problem);

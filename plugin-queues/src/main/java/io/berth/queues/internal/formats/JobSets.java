@@ -66,7 +66,7 @@ public final class JobSets {
     if (!built.containsKey(key)) {
       invalidate(key); // the succeeded pods of other Jobs may have been read before the JobSet was known
     }
-    Subgroups subgroups = built.computeIfAbsent(key, unused -> build(parts, constrain));
+    Subgroups subgroups = built.computeIfAbsent(key, _ -> build(parts, constrain));
     boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
     root.children(subgroups.replicated, allExist ? Math.min(needed, subgroups.replicated.size()) : needed);
     return new PodGroupSource.Resolution.Member(root.build(), requireNonNull(subgroups.leaves.get(job)));
@@ -90,7 +90,7 @@ public final class JobSets {
       var leaf = PodGroupInfo.builder("Job", name).minPods(GroupObjects.number(part.annotations, KaiPodGroup.MIN_MEMBER, part.pods));
       constrain.accept(leaf, part.annotations);
       leaves.put(name, leaf.build());
-      byReplicatedJob.computeIfAbsent(part.labels.getOrDefault(PREFIX + "replicatedjob-name", name), unused -> new ArrayList<>()).add(name);
+      byReplicatedJob.computeIfAbsent(part.labels.getOrDefault(PREFIX + "replicatedjob-name", name), _ -> new ArrayList<>()).add(name);
     });
     List<PodGroupInfo> replicated = byReplicatedJob.entrySet().stream().map(entry -> PodGroupInfo.builder("replicated job", entry.getKey())
         .children(entry.getValue().stream().map(leaves::get).toList(), GroupObjects.number(
@@ -110,7 +110,7 @@ public final class JobSets {
     meta.getOwnerReferences().stream().filter(owner -> "JobSet".equals(owner.getKind())).findFirst().ifPresent(owner -> {
       Part part = exists ? partOf(job) : null;
       String key = meta.getNamespace() + "/" + owner.getName();
-      Map<String, Part> parts = sets.computeIfAbsent(key, unused -> new TreeMap<>());
+      Map<String, Part> parts = sets.computeIfAbsent(key, _ -> new TreeMap<>());
       if (!Objects.equals(part, part == null ? parts.remove(meta.getName()) : parts.put(meta.getName(), part))) {
         invalidate(key);
       }

@@ -109,7 +109,7 @@ public final class VolcanoPhases {
       due.add(key);
       return;
     }
-    var unused = handle.writes().update(SpecObject.VolcanoPodGroup.KIND, inPhase(group, phase))
+    var _ = handle.writes().update(SpecObject.VolcanoPodGroup.KIND, inPhase(group, phase))
         .thenCompose(
             outcome -> outcome instanceof WriteOutcome.Done<SpecObject.VolcanoPodGroup> done && !phaseOf(done.object()).equals(phase)
                 ? handle.writes().updateStatus(SpecObject.VolcanoPodGroup.KIND, inPhase(done.object(), phase))

@@ -167,7 +167,7 @@ public final class BlockedByLimits implements QueueListener {
   /** Retries a pod when a leaving pod has gone, even if the same bound still blocks it. */
   public void retryWhenGone(PodInfo leaving, PodInfo pod) {
     if (!handle.planning().isInTrial() && accounting.pod(leaving.key()) != null) {
-      awaiting.computeIfAbsent(leaving.key(), unused -> new LinkedHashSet<>()).add(pod.key());
+      awaiting.computeIfAbsent(leaving.key(), _ -> new LinkedHashSet<>()).add(pod.key());
     }
   }
 
@@ -261,7 +261,7 @@ public final class BlockedByLimits implements QueueListener {
     /** Returns whether the pod fits beside those that this round has woken, and counts it in if so. */
     private boolean takeRation(QueuePod pod) {
       String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
-      CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());
+      CapacityCheck together = rations.computeIfAbsent(ration, _ -> planned.newCapacityCheck());
       boolean fits = together.blockOf(pod) == null;
       if (fits) {
         together.assume(pod);

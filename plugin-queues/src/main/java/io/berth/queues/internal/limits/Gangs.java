@@ -287,7 +287,7 @@ public final class Gangs {
     List<QueuePod> core = (gang == null ? missingCoreOf(pod).stream().map(PodInfo::key) : gang.chosen.stream())
         .flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).toList();
     Block block = new CapacityCheck(
-        queues.accounting(), (unused, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
+        queues.accounting(), (_, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
         .blockOfAll(core.isEmpty() ? List.of(counted) : core, queues.accounting().amountsOf(start.toCome()));
     if (block != null) {
       minResources.retryAfterRelease(pod, start);

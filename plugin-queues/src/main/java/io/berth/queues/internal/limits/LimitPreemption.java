@@ -334,7 +334,7 @@ public final class LimitPreemption implements QueueListener {
 
   private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted, StepBudget steps) {
     Object replicas = NodeNeeds.hasClaims(pod) ? NodeNeeds.of(pod) : queues.pending().shapeOf(pod); // a template makes each shape differ
-    return nodesOfTask.computeIfAbsent(List.of(replicas, queues.alternatives().openCeilingsOf(List.of(pod))), unused -> {
+    return nodesOfTask.computeIfAbsent(List.of(replicas, queues.alternatives().openCeilingsOf(List.of(pod))), _ -> {
       Map<QueueAmounts, String> byDemand = new HashMap<>();
       for (NodeInfo node : handle.planning().currentSnapshot().nodes()) {
         steps.spend(1);

@@ -46,7 +46,7 @@ final class ClaimsOfLostPods {
     Map<String, Boolean> outOfReach = new HashMap<>();
     Predicate<PodInfo> keepsDevices = other -> other.namespace().equals(pod.namespace())
         && NodeNeeds.namedClaims(other).filter(named::contains)
-            .anyMatch(name -> outOfReach.computeIfAbsent(name, unused -> isOutOfReach(pod.namespace(), name, snapshot)));
+            .anyMatch(name -> outOfReach.computeIfAbsent(name, _ -> isOutOfReach(pod.namespace(), name, snapshot)));
     Predicate<PodInfo> keepsVolume = held.rivalsForVolumesOf(pod);
     return outages.unreachableNodes().flatMap(name -> Stream.ofNullable(snapshot.node(name))).flatMap(node -> node.pods().stream())
         .filter(keepsDevices.or(keepsVolume)).findFirst()

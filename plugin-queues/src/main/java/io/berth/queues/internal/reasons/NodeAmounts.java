@@ -71,7 +71,7 @@ final class NodeAmounts {
       }
     }
     return withFree.computeIfAbsent(resource,
-        unused -> snapshot.nodes().stream().filter(node -> roomOn(node).free().get(resource).signum() > 0).toList());
+        _ -> snapshot.nodes().stream().filter(node -> roomOn(node).free().get(resource).signum() > 0).toList());
   }
 
   /** For {@link GpuPool#NO_NODE}, any node may have changed. */

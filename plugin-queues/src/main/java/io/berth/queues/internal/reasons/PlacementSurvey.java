@@ -129,7 +129,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
     amounts = new NodeAmounts(null, emptyCluster, services.shortcutCheck);
-    var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
+    var review = new Batch(handle, Duration.ofSeconds(1), _ -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
         ofHopeless.clear();
@@ -177,7 +177,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private @Nullable Refusal whyHopeless(PodInfo pod) {
     return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
         ? ofHopeless.computeIfAbsent(verdict,
-            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
+            _ -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
                 kinds, handle.timers().now()).refusal())
         : null;
   }
@@ -344,7 +344,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     boolean selectsItself = terms.stream().allMatch(term -> term.selector().matches(pod.labels()));
     boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
-        unused -> isMetNeitherByGangNorByCluster(pod, gang));
+        _ -> isMetNeitherByGangNorByCluster(pod, gang));
     if (snapshot.nodes().size() < LARGE_CLUSTER) { // a larger one keeps the answer for a second on purpose
       shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet,
           () -> isMetNeitherByGangNorByCluster(pod, gang));
@@ -382,7 +382,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     List<PodInfo> core = gang == null ? List.of() : gang.missingCore();
     return core.isEmpty() ? find(List.of(pod), gang, snapshot)
-        : gangs.computeIfAbsent(core, unused -> withSubgroups(find(core, gang, snapshot), gang));
+        : gangs.computeIfAbsent(core, _ -> withSubgroups(find(core, gang, snapshot), gang));
   }
 
   /** Counts the subgroups of the largest members, if each must lie in one domain. Only the first kind of them is counted. */

@@ -45,7 +45,7 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
       PodInfo info = shared.queues.info(pod);
       PendingJob job = shared.queues.pending().of(info);
       Object key = job != null && job.gang() != null ? job : loose.missingWith(pod) > 1 ? loose.keyOf(pod) : pod.uid();
-      byJob.computeIfAbsent(List.of(shared.queues.accounting().membership(pod).queue(), key), unused -> new ArrayList<>(1)).add(info);
+      byJob.computeIfAbsent(List.of(shared.queues.accounting().membership(pod).queue(), key), _ -> new ArrayList<>(1)).add(info);
     }
     return byJob.values().stream()
         .map(members -> of(members, isBlockedByOwnQueue(countedOf(members.get(0), shared), shared), loose, shared)).toList();

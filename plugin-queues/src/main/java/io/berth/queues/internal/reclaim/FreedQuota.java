@@ -42,7 +42,7 @@ final class FreedQuota {
     Map<String, List<PricedUnit>> byNode = new HashMap<>();
     for (PricedUnit unit : own) {
       if (startsAgainInPlace(unit, snapshot)) {
-        unit.nodes().forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit));
+        unit.nodes().forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit));
       } else {
         notRestarting.add(unit);
       }

@@ -52,7 +52,7 @@ final class GiverOrder {
   private Rank rank(QueueShare queue, VictimSet victims) {
     List<QueueAmounts> given = new ArrayList<>();
     queue.path().forEach(level -> given.add(victims.takenFrom(level.name())));
-    return ranks.computeIfAbsent(new State(queue, given), unused -> {
+    return ranks.computeIfAbsent(new State(queue, given), _ -> {
       List<QueueRank> path = ReclaimCheck.isOrphan(queue) ? List.of()
           : shared.shares.rankPath(queue, ShareAmounts.ZERO,
               name -> shared.queues.planned().ofGiver(name).minus(QueueUsage.placed(victims.takenFrom(name), true)));

@@ -26,7 +26,7 @@ final class LooseGroups {
       return 1;
     }
     return missing.computeIfAbsent(keyOf(pod),
-        unused -> Math.max(1, min - (int) queues.accounting().members(pod).stream().filter(this::hasRoom).count()));
+        _ -> Math.max(1, min - (int) queues.accounting().members(pod).stream().filter(this::hasRoom).count()));
   }
 
   private boolean hasRoom(QueuePod member) {

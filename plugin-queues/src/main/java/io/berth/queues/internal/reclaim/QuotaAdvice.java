@@ -44,7 +44,7 @@ final class QuotaAdvice {
   /** Returns the queues of the job's path whose quotas would have to rise, from its own up; none if that would not help. */
   List<String> quotasToRaise(QueueShare leaf, QueueAmounts demand) {
     Reach reach = byLeaf.computeIfAbsent(leaf,
-        unused -> new Reach(ShareAmounts.of(resource -> free(leaf, resource)), ShareAmounts.of(resource -> borrowed(leaf, resource))));
+        _ -> new Reach(ShareAmounts.of(resource -> free(leaf, resource)), ShareAmounts.of(resource -> borrowed(leaf, resource))));
     boolean hasVictims =
         shared.hasPlaceholders() || Stream.of(QueueResource.values()).anyMatch(resource -> reach.borrowed.get(resource).signum() > 0);
     QueueResource scarce = Figures.scarcest(demand);
@@ -62,7 +62,7 @@ final class QuotaAdvice {
   /** The room of placeholders and of the preemptible pods of deleted queues counts as free. */
   private BigDecimal free(QueueShare leaf, QueueResource resource) {
     BigDecimal used = allocated.computeIfAbsent(new Branches(pools.ofQueue(leaf.name()), "", resource),
-        unused -> childrenOf("").map(root -> usage(leaf, root).allocated().get(resource)).reduce(BigDecimal.ZERO, BigDecimal::add));
+        _ -> childrenOf("").map(root -> usage(leaf, root).allocated().get(resource)).reduce(BigDecimal.ZERO, BigDecimal::add));
     return shared.shares.totalOf(leaf).get(resource).subtract(used).max(BigDecimal.ZERO);
   }
 

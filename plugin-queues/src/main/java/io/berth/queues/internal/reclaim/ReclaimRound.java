@@ -220,7 +220,7 @@ final class ReclaimRound {
   }
 
   private ReclaimableUnits giversFor(AskingJob job) {
-    return givers.computeIfAbsent(job.handle().profileName(), unused -> new ReclaimableUnits(job.handle(), services, shared, steps));
+    return givers.computeIfAbsent(job.handle().profileName(), _ -> new ReclaimableUnits(job.handle(), services, shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */
@@ -279,7 +279,7 @@ final class ReclaimRound {
   }
 
   private ReclaimAttempt attemptAfterLosses(AskingJob job) {
-    ReclaimableUnits units = giversAfterLosses.computeIfAbsent(job.handle().profileName(), unused -> {
+    ReclaimableUnits units = giversAfterLosses.computeIfAbsent(job.handle().profileName(), _ -> {
       var fresh = new ReclaimableUnits(job.handle(), services, shared, steps);
       fresh.inventory.giveUpUnreachableNodes();
       return fresh;

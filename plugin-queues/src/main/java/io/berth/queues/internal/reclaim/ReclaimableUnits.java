@@ -115,7 +115,7 @@ final class ReclaimableUnits {
 
   Stock of(QueueShare queue, boolean forLoan) {
     String name = queue.equals(ReclaimCheck.PLACEHOLDERS) ? RunningPod.NO_QUEUE : queue.name();
-    return stocks.computeIfAbsent(new Section(name, forLoan), unused -> {
+    return stocks.computeIfAbsent(new Section(name, forLoan), _ -> {
       List<PodInfo> all = podsOf(queue);
       List<PodInfo> affordable = forLoan ? all.stream().filter(this::losesLittle).toList() : all;
       List<Entry> own = inventory.unitsOf(affordable).stream().filter(unit -> unit.queue().equals(name))

@@ -131,7 +131,7 @@ public final class Shares {
 
   private void assignPools(Instant now) {
     pools.keySet().removeIf(pool -> !pool.equals(NodePools.DEFAULT) && !nodePools.named().contains(pool));
-    nodePools.named().forEach(pool -> pools.computeIfAbsent(pool, unused -> new PoolShares(args, now, onNewAllocation)));
+    nodePools.named().forEach(pool -> pools.computeIfAbsent(pool, _ -> new PoolShares(args, now, onNewAllocation)));
   }
 
   /** The pods of a queue that is gone or has no root keep their room only if they are not preemptible. */

@@ -91,7 +91,7 @@ final class StandingRefusals {
   }
 
   private ShareAmounts headroomOf(QueueShare queue, int priority) {
-    return headrooms.computeIfAbsent(queue.name(), unused -> new HashMap<>()).computeIfAbsent(priority, unused -> {
+    return headrooms.computeIfAbsent(queue.name(), _ -> new HashMap<>()).computeIfAbsent(priority, _ -> {
       QueueAmounts used = queues.planned().of(queue.name()).allocated().minus(queues.placed().chargesBelow(queue.name(), priority));
       return ShareAmounts.of(resource -> queue.fairShare().get(resource).subtract(used.get(resource)));
     });

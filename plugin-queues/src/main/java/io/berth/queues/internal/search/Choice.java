@@ -33,7 +33,7 @@ public record Choice(List<PodInfo> placed, List<PricedUnit> units, VictimPrice p
     Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     Map<String, List<PricedUnit>> byNode = new TreeMap<>();
     units.forEach(unit -> unit.nodes().stream().filter(nodes::contains)
-        .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit)));
+        .forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit)));
     return byNode.size() < 2 ? this
         : byNode.values().stream().map(this::with).max(Comparator.comparing(part -> part.price.loss())).orElseThrow();
   }

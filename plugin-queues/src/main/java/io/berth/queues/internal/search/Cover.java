@@ -59,7 +59,7 @@ record Cover(List<PricedUnit> units, VictimPrice price) {
   private static List<PricedUnit> pick(Draft draft, List<PricedUnit> units, Comparator<PricedUnit> order, BooleanSupplier goal) {
     Map<String, PriorityQueue<PricedUnit>> byQueue = new LinkedHashMap<>();
     Comparator<PricedUnit> inQueue = order.thenComparing(PricedUnit.LEAST_IMPORTANT_FIRST);
-    units.forEach(unit -> byQueue.computeIfAbsent(unit.queue(), unused -> new PriorityQueue<>(inQueue)).add(unit));
+    units.forEach(unit -> byQueue.computeIfAbsent(unit.queue(), _ -> new PriorityQueue<>(inQueue)).add(unit));
     draft.steps.read(units.size());
     Comparator<PriorityQueue<PricedUnit>> byNextUnit = Comparator.comparing(PriorityQueue::element, acrossQueues(draft, order));
 

@@ -147,7 +147,7 @@ final class DomainSearch {
       return;
     }
     List<PricedUnit> units = Stream.concat(offer.on(draft.table.nodes()).stream(), anywhere.stream()).distinct().toList();
-    otherPreferences(units).stream().takeWhile(unused -> !budget.isSpent()).forEach(this::run);
+    otherPreferences(units).stream().takeWhile(_ -> !budget.isSpent()).forEach(this::run);
     for (int i = 0; i < MOST_FURTHER_RUNS_FOR_A_CHOICE && best.get() == null && !timesUsedUp.isEmpty() && !budget.isSpent(); i++) {
       run(GreedyChoice.Preference.byWeight(this::partOfSurplus));
     }

@@ -184,7 +184,7 @@ public final class Inventory {
   private Duration lostTimeOf(PodInfo pod) {
     boolean hasLostItsWork = queues.savesWork() && handle.podGroups().of(pod) instanceof IndexedGroup gang
         && beyondRepair.computeIfAbsent(gang,
-            unused -> new GangOutlook(queues, handle, gang, snapshot, assumed).isBeyondRepair(steps::spend));
+            _ -> new GangOutlook(queues, handle, gang, snapshot, assumed).isBeyondRepair(steps::spend));
     return hasLostItsWork ? Duration.ZERO : LostWork.timeOf(pod, running);
   }
 
@@ -216,7 +216,7 @@ public final class Inventory {
   public boolean borrowsWithoutQueue(PodInfo pod) {
     return queues.withoutQueue().borrows(pod)
         || (queues.withoutQueue().isPreemptible(pod) && handle.podGroups().of(pod) instanceof IndexedGroup gang
-            && borrowingGangs.computeIfAbsent(gang, unused -> gang.placed().stream().anyMatch(queues.withoutQueue()::borrows)));
+            && borrowingGangs.computeIfAbsent(gang, _ -> gang.placed().stream().anyMatch(queues.withoutQueue()::borrows)));
   }
 
   List<String> pathOf(PodInfo pod) {
@@ -234,12 +234,12 @@ public final class Inventory {
 
   /** Returns the room of a leaving pod, unless a trial has taken the pod off its node already. */
   Optional<PodRoom> roomOfLeaving(PodInfo pod) {
-    return leaving.computeIfAbsent(pod, unused -> Optional.of(pod).filter(this::isOnItsNode).map(this::roomOf));
+    return leaving.computeIfAbsent(pod, _ -> Optional.of(pod).filter(this::isOnItsNode).map(this::roomOf));
   }
 
   /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
-    return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
+    return winners.computeIfAbsent(reservation, _ -> reservation.placements().stream()
         .map(this::asItIsNow).filter(services.precedence::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed))
         .map(this::roomOfWinner).toList());

@@ -138,7 +138,7 @@ final class JobNeeds {
   }
 
   private static void file(Inventory.PodRoom room, Map<String, List<Inventory.PodRoom>> byNode) {
-    byNode.computeIfAbsent(room.pod().nodeName(), unused -> new ArrayList<>(1)).add(room);
+    byNode.computeIfAbsent(room.pod().nodeName(), _ -> new ArrayList<>(1)).add(room);
   }
 
   private void countExcesses(List<PodInfo> gone, List<PricedUnit> units, TrialView view) {
@@ -225,7 +225,7 @@ final class JobNeeds {
       var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.hostPorts(),
           member.requiredNodeAffinity(),
           member.tolerations(), templates, member.nodeName());
-      byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(job.isResize() ? member : member.withNodeName(""));
+      byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(job.isResize() ? member : member.withNodeName(""));
     }
     List<Kind> kinds = new ArrayList<>();
     byKey.forEach((key, equal) -> {
@@ -255,7 +255,7 @@ final class JobNeeds {
 
   /** Returns the node's free room, which must not be changed. */
   NodeRoom roomOn(NodeInfo node) {
-    return rooms.computeIfAbsent(node.name(), unused -> countRoomOn(node));
+    return rooms.computeIfAbsent(node.name(), _ -> countRoomOn(node));
   }
 
   /** A resource that the node does not list may be provided by devices. */

@@ -309,7 +309,7 @@ final class NodeTable {
       cell.set(counted, false);
     } else {
       cell.set(cell.tried.computeIfAbsent(Set.copyOf(cell.row.victims),
-          unused -> trials.placesOn(cell.row.node, kind.members().subList(0, counted), PricedUnit.podsOf(cell.row.victims))), false);
+          _ -> trials.placesOn(cell.row.node, kind.members().subList(0, counted), PricedUnit.podsOf(cell.row.victims))), false);
     }
   }
 }

@@ -36,7 +36,7 @@ final class Offer {
     this.needs = needs;
     this.steps = steps;
     for (PricedUnit unit : units) {
-      unit.nodes().forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit));
+      unit.nodes().forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit));
     }
     steps.read(units.size());
   }
@@ -70,7 +70,7 @@ final class Offer {
   }
 
   private boolean mayEvict(PricedUnit unit) {
-    return evictable.computeIfAbsent(unit, unused -> {
+    return evictable.computeIfAbsent(unit, _ -> {
       steps.spend(unit.pods().size());
       return rule.mayEvict(unit) && (unit.nodes().size() == 1 || mayGoAlone(unit));
     });

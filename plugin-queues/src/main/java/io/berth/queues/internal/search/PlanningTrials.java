@@ -116,7 +116,7 @@ public final class PlanningTrials implements Trials {
 
   /** Returns the member's status on each node, with all pods in place. */
   public Map<String, Status> statusesOf(PodInfo member) {
-    return statuses.computeIfAbsent(member.uid(), unused -> statusesIn(view, member));
+    return statuses.computeIfAbsent(member.uid(), _ -> statusesIn(view, member));
   }
 
   private Map<String, Status> statusesIn(TrialView seen, PodInfo member) {
@@ -174,7 +174,7 @@ public final class PlanningTrials implements Trials {
   /** Returns the pod without the constraints of its {@link SpreadLimit}. They would judge one node as if the others got no member. */
   private PodInfo unspread(PodInfo pod) {
     List<String> keys = SpreadLimit.constraintsOf(pod, handle).stream().map(SpreadConstraint::topologyKey).toList();
-    return keys.isEmpty() ? pod : unspread.computeIfAbsent(pod.uid(), unused -> {
+    return keys.isEmpty() ? pod : unspread.computeIfAbsent(pod.uid(), _ -> {
       Pod copy = pod.pod().edit().editSpec()
           .removeMatchingFromTopologySpreadConstraints(constraint -> keys.contains(constraint.getTopologyKey())).endSpec().build();
       return PodInfo.of(copy, handle.effectiveRequests());

@@ -55,7 +55,7 @@ final class RepellingUnits {
     spread = SpreadWinners.hardConstraints(pod).toList();
     usesItsVolume = offer.inventory.services.held.rivalsForVolumesOf(pod);
     for (PricedUnit unit : offer.where(each -> !domainsClosedBy(each).isEmpty())) {
-      domainsClosedBy(unit).forEach(domain -> byDomain.computeIfAbsent(domain, unused -> new ArrayList<>()).add(unit));
+      domainsClosedBy(unit).forEach(domain -> byDomain.computeIfAbsent(domain, _ -> new ArrayList<>()).add(unit));
     }
   }
 
@@ -99,7 +99,7 @@ final class RepellingUnits {
     for (NodeInfo node : offer.inventory.snapshot.nodes()) {
       List<Domain> domains = keys.stream().flatMap(key -> domainOf(node, key)).filter(byDomain::containsKey).toList();
       if (!domains.isEmpty() && usable.test(node)) {
-        attempts.computeIfAbsent(domains, unused -> new ArrayList<>()).add(attemptOn(node, domains, prices));
+        attempts.computeIfAbsent(domains, _ -> new ArrayList<>()).add(attemptOn(node, domains, prices));
       }
     }
     Comparator<Attempt> byPrice = Comparator.comparing(Attempt::price);

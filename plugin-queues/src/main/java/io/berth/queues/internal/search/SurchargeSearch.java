@@ -72,7 +72,7 @@ final class SurchargeSearch {
         return cheapestMix(confined, surcharges, levels.subList(i, levels.size()), steps.quarterOfRest());
       }
     }
-    return refused.stream().distinct().sorted(Choice.CHEAPEST_FIRST).takeWhile(unused -> !steps.isSpent())
+    return refused.stream().distinct().sorted(Choice.CHEAPEST_FIRST).takeWhile(_ -> !steps.isSpent())
         .flatMap(choice -> payWithFurtherVictims(choice).stream()).findFirst().orElse(null);
   }
 

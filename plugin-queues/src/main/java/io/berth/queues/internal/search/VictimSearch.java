@@ -410,7 +410,7 @@ public final class VictimSearch {
     candidates.stream().sorted(order).forEach(draft::tryToAdd);
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
     List<PricedUnit> enough = VictimPrefixSearch.shortest(draft.victims.units(), some -> !steps.isSpent()
-        && !byLength.computeIfAbsent(some.size(), unused -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());
+        && !byLength.computeIfAbsent(some.size(), _ -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());
     if (enough == null) {
       gaveUp |= steps.isSpent();
       return null;

@@ -44,7 +44,7 @@ public final class VictimSet {
     final Map<QueueResource, NavigableMap<BigDecimal, Integer>> sizes = new EnumMap<>(QueueResource.class);
 
     NavigableMap<BigDecimal, Integer> sizesIn(QueueResource resource) {
-      return sizes.computeIfAbsent(resource, unused -> new TreeMap<>(Map.of(BigDecimal.ZERO, 1)));
+      return sizes.computeIfAbsent(resource, _ -> new TreeMap<>(Map.of(BigDecimal.ZERO, 1)));
     }
   }
 
@@ -118,14 +118,14 @@ public final class VictimSet {
   /** Adds or removes a pod. An empty set has no entry. */
   private static <K> void file(Map<K, Set<PodInfo>> index, K key, PodInfo pod, int sign) {
     if (sign > 0) {
-      index.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(pod);
+      index.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(pod);
     } else {
-      index.computeIfPresent(key, (unused, filed) -> filed.remove(pod) && filed.isEmpty() ? null : filed);
+      index.computeIfPresent(key, (_, filed) -> filed.remove(pod) && filed.isEmpty() ? null : filed);
     }
   }
 
   private Level level(String queue) {
-    return levels.computeIfAbsent(queue, unused -> new Level());
+    return levels.computeIfAbsent(queue, _ -> new Level());
   }
 
   public List<PricedUnit> units() {

@@ -461,7 +461,7 @@ class EqualPodsScenarioTest {
   private static List<String> jobsIn(Stage stage, String phase) {
     return stage.cluster().list(ResourceKind.PODS).stream().filter(pod -> phase.equals(pod.getStatus().getPhase()))
         .map(pod -> pod.getMetadata().getName().replaceFirst("-.*", "")).distinct()
-        .sorted(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder())).toList();
+        .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder())).toList();
   }
 
   private static UnaryOperator<PodFixture> shape(Random random, int priority) {

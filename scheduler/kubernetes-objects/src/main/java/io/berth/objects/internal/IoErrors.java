@@ -15,16 +15,13 @@ public final class IoErrors {
   /** For instance {@code no permission for dir/secret}. */
   public static String describe(Exception e) {
     Throwable cause = e instanceof UncheckedIOException unchecked && unchecked.getCause() != null ? unchecked.getCause() : e;
-    if (cause instanceof AccessDeniedException denied) {
-      return "no permission for " + denied.getFile();
-    } else if (cause instanceof NoSuchFileException missing) {
-      return missing.getFile() + " does not exist";
-    } else if (cause instanceof FileSystemLoopException loop) {
-      return loop.getFile() + " leads back to a directory above it";
-    } else if (cause instanceof FileSystemException other) {
-      return other.getFile() + ": " + orElse(other.getReason(), "input or output error");
-    }
-    return orElse(cause.getMessage(), "input or output error");
+    return switch (cause) {
+      case AccessDeniedException denied -> "no permission for " + denied.getFile();
+      case NoSuchFileException missing -> missing.getFile() + " does not exist";
+      case FileSystemLoopException loop -> loop.getFile() + " leads back to a directory above it";
+      case FileSystemException other -> other.getFile() + ": " + orElse(other.getReason(), "input or output error");
+      default -> orElse(cause.getMessage(), "input or output error");
+    };
   }
 
   private static String orElse(@Nullable String text, String otherwise) {

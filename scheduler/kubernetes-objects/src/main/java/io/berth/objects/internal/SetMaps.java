@@ -9,7 +9,7 @@ public final class SetMaps {
   private SetMaps() {}
 
   public static <K, V> void add(Map<K, Set<V>> index, K key, V value) {
-    index.computeIfAbsent(key, unused -> new LinkedHashSet<>(2)).add(value);
+    index.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(value);
   }
 
   /** Returns whether the key has lost its last value. */

@@ -29,7 +29,7 @@ final class AffinityDiagnosis implements StateData<AffinityDiagnosis> {
     void add(PodInfo pod, NodeInfo node) {
       String value = node.labels().get(term.topologyKey());
       if (value != null) {
-        pods.computeIfAbsent(value, unused -> new ArrayList<>()).add(pod.key());
+        pods.computeIfAbsent(value, _ -> new ArrayList<>()).add(pod.key());
       }
     }
 

@@ -87,13 +87,13 @@ final class DaemonNodes {
 
   void add(Pod pod) {
     String node = DaemonTemplate.targetNode(pod);
-    podsByNode.computeIfAbsent(node, unused -> new TreeSet<>(BOUND_AND_OLDEST_FIRST)).add(pod);
+    podsByNode.computeIfAbsent(node, _ -> new TreeSet<>(BOUND_AND_OLDEST_FIRST)).add(pod);
     markDirty(node);
   }
 
   void remove(Pod pod) {
     String node = DaemonTemplate.targetNode(pod);
-    podsByNode.computeIfPresent(node, (unused, pods) -> pods.remove(pod) && pods.isEmpty() ? null : pods);
+    podsByNode.computeIfPresent(node, (_, pods) -> pods.remove(pod) && pods.isEmpty() ? null : pods);
     markDirty(node);
   }
 
@@ -185,7 +185,7 @@ final class DaemonNodes {
   }
 
   private void mark(String node, Trait trait, boolean holds) {
-    Set<String> nodes = nodesByTrait.computeIfAbsent(trait, unused -> new HashSet<>());
+    Set<String> nodes = nodesByTrait.computeIfAbsent(trait, _ -> new HashSet<>());
     if (holds) {
       nodes.add(node);
     } else {

@@ -75,7 +75,7 @@ final class DaemonSetSession {
       return Next.DONE;
     }
     var sync = new Sync(session);
-    DaemonNodes state = states.computeIfAbsent(key, unused -> newState(key, set));
+    DaemonNodes state = states.computeIfAbsent(key, _ -> newState(key, set));
     DaemonNodes.Actions actions = state.plan(nodes, sync);
     if (pods.mayManage(set, sync)) {
       pods.create(set, actions.createOn().size(), i -> state.newPod(actions.createOn().get(i)), sync);
@@ -85,7 +85,7 @@ final class DaemonSetSession {
   }
 
   private DaemonNodes newState(ObjectKey key, DaemonSet set) {
-    var state = new DaemonNodes(set, revisions.computeIfAbsent(key, unused -> inheritedRevisions(set)));
+    var state = new DaemonNodes(set, revisions.computeIfAbsent(key, _ -> inheritedRevisions(set)));
     nodes.list().forEach(node -> state.markDirty(node.getMetadata().getName()));
     pods.of(set).forEach(state::add);
     return state;

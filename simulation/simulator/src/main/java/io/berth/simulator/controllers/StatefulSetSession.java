@@ -53,7 +53,7 @@ final class StatefulSetSession {
       return Next.DONE;
     }
     var sync = new Sync(session);
-    var replicas = new StatefulReplicas(set, revisions.computeIfAbsent(key, unused -> inheritedRevisions(set)), pods, sync);
+    var replicas = new StatefulReplicas(set, revisions.computeIfAbsent(key, _ -> inheritedRevisions(set)), pods, sync);
     if (pods.mayManage(set, sync)) {
       replicas.manage();
     }

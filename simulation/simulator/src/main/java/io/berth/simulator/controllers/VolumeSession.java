@@ -82,11 +82,11 @@ final class VolumeSession {
     volumeQueue.add(key);
     ObjectKey former = claimOf(before);
     if (former != null) {
-      reserved.computeIfPresent(former, (unused, all) -> all.remove(key) && all.isEmpty() ? null : all);
+      reserved.computeIfPresent(former, (_, all) -> all.remove(key) && all.isEmpty() ? null : all);
     }
     ObjectKey claim = claimOf(after);
     if (claim != null) {
-      reserved.computeIfAbsent(claim, unused -> new TreeSet<>()).add(key);
+      reserved.computeIfAbsent(claim, _ -> new TreeSet<>()).add(key);
       claimQueue.add(claim);
     } else if (now != null) {
       unbound.forEach(claimQueue::add);

@@ -112,7 +112,7 @@ final class VolumeUsers {
       var claimKey = new ObjectKey(key.namespace(), name);
       PersistentVolumeClaim known = claims.get(claimKey);
       if (volume.getEphemeral() != null && (known == null || OwnerReferences.isControlledBy(known, pod))) {
-        ephemeral.computeIfAbsent(key, unused -> new TreeSet<>()).add(claimKey);
+        ephemeral.computeIfAbsent(key, _ -> new TreeSet<>()).add(claimKey);
       }
       if (known == null && volume.getEphemeral() == null && !PodRules.nodeName(pod).isEmpty()) {
         unknownClaims.add(claimKey);

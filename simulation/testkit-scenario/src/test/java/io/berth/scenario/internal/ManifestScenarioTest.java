@@ -62,7 +62,7 @@ class ManifestScenarioTest {
     assertThat(expected.pending().size()).isLessThan(WhatIf.of(sample).run().pending().size());
 
     Scenario.fromManifests(sample)
-        .profile(unused -> configuration.profiles().get(0).toBuilder())
+        .profile(_ -> configuration.profiles().get(0).toBuilder())
         .then(stage -> assertSamePods(stage, expected))
         .run();
   }

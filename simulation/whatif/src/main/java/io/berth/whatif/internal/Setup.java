@@ -37,7 +37,7 @@ public final class Setup implements Cloneable {
 
   /** Returns the scheduler's configuration, or null after reporting errors. */
   public Function<Problems, @Nullable SchedulerConfiguration> configuration =
-      unused -> SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME));
+      _ -> SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME));
 
   /** True if the caller has given the configuration. */
   public boolean configured;

@@ -159,9 +159,9 @@ final class Backtracking {
       byShape.forEach((shape, pods) -> {
         Function<PodInfo, BitSet> nodesOf = pod -> placer.mayHaveOwnNodes(pod)
             ? placer.possibleNodes(pod, domain)
-            : possible.computeIfAbsent(shape, unused -> placer.possibleNodes(pod, domain));
+            : possible.computeIfAbsent(shape, _ -> placer.possibleNodes(pod, domain));
         pods.stream().collect(Collectors.groupingBy(nodesOf, LinkedHashMap::new, Collectors.toList()))
-            .forEach((nodes, equal) -> kindsByLeaf.computeIfAbsent(leaf, unused -> new ArrayList<>()).add(new Kind(leaf, equal, nodes)));
+            .forEach((nodes, equal) -> kindsByLeaf.computeIfAbsent(leaf, _ -> new ArrayList<>()).add(new Kind(leaf, equal, nodes)));
       });
     });
   }

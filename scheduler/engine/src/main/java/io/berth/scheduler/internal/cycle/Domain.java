@@ -65,7 +65,7 @@ final class Domain {
       Map<String, String> labels = snapshot.nodes().get(index).labels();
       if (keys.stream().allMatch(labels::containsKey)) {
         String values = keys.stream().map(key -> key + "=" + labels.get(key)).collect(Collectors.joining(","));
-        byName.computeIfAbsent(values, unused -> IntStream.builder()).add(index);
+        byName.computeIfAbsent(values, _ -> IntStream.builder()).add(index);
       }
     }
     return byName.entrySet().stream().map(part -> new Domain(part.getKey(), part.getValue().build(), snapshot)).toList();

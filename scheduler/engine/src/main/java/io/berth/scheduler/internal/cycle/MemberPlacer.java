@@ -113,7 +113,7 @@ final class MemberPlacer {
     List<Selector> selectors = members.stream().flatMap(MemberPlacer::requiredSelectors).distinct().toList();
     Map<Object, Integer> numbers = new HashMap<>();
     List<ResourceCounter> counters = trial.runnerOf(members.get(0)).plugins().of(ResourceCounter.class);
-    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors, counters), unused -> numbers.size())));
+    members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors, counters), _ -> numbers.size())));
   }
 
   /** Counts only these of the group's placed members, for minimums and for domains. */
@@ -444,7 +444,7 @@ final class MemberPlacer {
 
   /** Sorts the domain's previous order, which is almost right. */
   private int[] ranked(Domain domain, Comparator<String> ranks) {
-    List<String> nodes = lastRanked.computeIfAbsent(domain, unused -> new ArrayList<>(domain.asPlacement().nodes()));
+    List<String> nodes = lastRanked.computeIfAbsent(domain, _ -> new ArrayList<>(domain.asPlacement().nodes()));
     nodes.sort(ranks);
     return nodes.stream().mapToInt(trial.snapshot()::indexOf).toArray();
   }
@@ -455,7 +455,7 @@ final class MemberPlacer {
       return ranked(domain, ranks());
     }
     ToLongFunction<String> cost = nodeCost;
-    return cost == null ? domain.nodes : cheapestFirst.computeIfAbsent(domain, unused -> {
+    return cost == null ? domain.nodes : cheapestFirst.computeIfAbsent(domain, _ -> {
       List<NodeInfo> nodes = trial.snapshot().nodes();
       return Arrays.stream(domain.nodes).boxed().sorted(Comparator.comparingLong(index -> cost.applyAsLong(nodes.get(index).name())))
           .mapToInt(index -> index).toArray();

@@ -50,7 +50,7 @@ final class PlacementPreferences {
   }
 
   private long[] scoresOf(PodInfo pod) {
-    return scores.computeIfAbsent(List.of(pod.tolerations(), pod.preferredNodeAffinity()), unused -> distancesFromBest(pod));
+    return scores.computeIfAbsent(List.of(pod.tolerations(), pod.preferredNodeAffinity()), _ -> distancesFromBest(pod));
   }
 
   /** Scores are relative to the member's best node, so that placements with different members can be compared. */

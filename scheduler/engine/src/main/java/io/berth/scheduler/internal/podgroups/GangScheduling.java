@@ -97,7 +97,7 @@ public final class GangScheduling
     IndexedGroup group = cause == EvictionCause.PLAN_MOVE ? null : index.of(preemptor);
     return group == null
         ? VictimEligibility.ALL
-        : (unused, victim, node) -> group.equals(index.of(victim)) ? SIBLING : PreemptionEligibility.ELIGIBLE;
+        : (_, victim, node) -> group.equals(index.of(victim)) ? SIBLING : PreemptionEligibility.ELIGIBLE;
   }
 
   /** A move is an eviction, so it spares a core even if preemption need not. The room service adds the groups of {@link #groupOf}. */

@@ -75,7 +75,7 @@ final class UpstreamConditions {
       return;
     }
     busy.add(ref);
-    var unused = written.thenAcceptAsync(outcome -> finished(ref, status, outcome), handle.schedulingExecutor());
+    var _ = written.thenAcceptAsync(outcome -> finished(ref, status, outcome), handle.schedulingExecutor());
   }
 
   private void finished(UpstreamPodGroups.Ref ref, Status status, WriteOutcome<?> outcome) {

@@ -69,7 +69,7 @@ final class GroupedQueue<K> implements ActiveQueue {
         if (stale.size() < child.depth) {
           stale.add(new ArrayDeque<>());
         }
-        byName.computeIfAbsent(childName, unused -> new ArrayList<>(1)).add(child);
+        byName.computeIfAbsent(childName, _ -> new ArrayList<>(1)).add(child);
       }
       return child;
     }

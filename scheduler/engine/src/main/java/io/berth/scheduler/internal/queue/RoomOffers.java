@@ -173,7 +173,7 @@ final class RoomOffers {
 
   private void join(String name, QueuedPod pod, long departure, String event) {
     if (inLines.putIfAbsent(pod, departure) == null) {
-      Line line = lines.computeIfAbsent(name, unused -> new Line());
+      Line line = lines.computeIfAbsent(name, _ -> new Line());
       line.newcomers.add(pod);
       line.event = event;
     }

@@ -124,7 +124,7 @@ public final class BlockedThreadWatchdog {
 
   private boolean isWarm(String plugin) {
     Instant now = timers.now();
-    return !now.isBefore(warmFrom.computeIfAbsent(plugin, unused -> now.plus(WARM_UP)));
+    return !now.isBefore(warmFrom.computeIfAbsent(plugin, _ -> now.plus(WARM_UP)));
   }
 
   /** Blames a search, which calls many plugins, or else the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */

@@ -59,7 +59,7 @@ public final class FailureLog implements Consumer<Failure> {
 
   private void logIfDue(Failure failure) {
     var kind = new Kind(failure.plugin(), failure.callback(), failure.exception().getClass());
-    Repeats seen = repeats.computeIfAbsent(kind, unused -> new Repeats());
+    Repeats seen = repeats.computeIfAbsent(kind, _ -> new Repeats());
     Instant now = timers.now();
     if (now.isBefore(seen.quietUntil)) {
       seen.unlogged++;

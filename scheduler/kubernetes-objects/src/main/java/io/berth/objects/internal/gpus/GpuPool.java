@@ -152,10 +152,10 @@ public final class GpuPool {
       boolean isWhole = attribute(device, "type").anyMatch(WHOLE_TYPES::contains);
       String parent = PARENT.stream().flatMap(name -> attribute(device, name)).findFirst().orElse(isWhole ? null : addressOf(device));
       if (!uses.isEmpty()) {
-        uses.forEach(use -> bySet.computeIfAbsent(use.getCounterSet(), unused -> new ArrayList<>())
+        uses.forEach(use -> bySet.computeIfAbsent(use.getCounterSet(), _ -> new ArrayList<>())
             .add(new Draw(device.getName(), amounts(use.getCounters()))));
       } else if (parent != null) {
-        byParent.computeIfAbsent(parent, unused -> new ArrayList<>()).add(device);
+        byParent.computeIfAbsent(parent, _ -> new ArrayList<>()).add(device);
       } else {
         whole.add(device);
       }

@@ -56,7 +56,7 @@ public final class GpuSupply {
     resources.names().stream().filter(name -> name.isExtended() && resources.get(name) > 0)
         .forEach(name -> extended.add(name, resources.get(name)));
     Resources after = extended.build();
-    allocatable.compute(node, (unused, old) -> after.isEmpty() ? null : after);
+    allocatable.compute(node, (_, old) -> after.isEmpty() ? null : after);
     after.names().forEach(name -> countPublisher(name.name(), 1));
     before.names().forEach(name -> countPublisher(name.name(), -1));
     return !before.equals(after);
@@ -76,7 +76,7 @@ public final class GpuSupply {
     if (spec != null && spec.getPool() != null && spec.getDriver() != null) {
       String key = GpuPool.key(spec.getDriver(), spec.getPool().getName());
       poolOfSlice.put(name, key);
-      slicesByPool.computeIfAbsent(key, unused -> new TreeMap<>()).put(name, spec);
+      slicesByPool.computeIfAbsent(key, _ -> new TreeMap<>()).put(name, spec);
       countPublisher(spec.getDriver(), 1);
       changed.add(key);
     }
@@ -96,10 +96,10 @@ public final class GpuSupply {
       GpuPool before = after == null ? pools.remove(key) : pools.put(key, after);
       if (before != null) {
         before.gpusByNode().keySet()
-            .forEach(node -> poolsByNode.computeIfPresent(node, (unused, own) -> own.remove(before) && own.isEmpty() ? null : own));
+            .forEach(node -> poolsByNode.computeIfPresent(node, (_, own) -> own.remove(before) && own.isEmpty() ? null : own));
       }
       if (after != null) {
-        after.gpusByNode().keySet().forEach(node -> poolsByNode.computeIfAbsent(node, unused -> new ArrayList<>(1)).add(after));
+        after.gpusByNode().keySet().forEach(node -> poolsByNode.computeIfAbsent(node, _ -> new ArrayList<>(1)).add(after));
       }
       changes.add(new PoolChange(key, before, after));
     }

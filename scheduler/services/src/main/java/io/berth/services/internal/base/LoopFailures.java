@@ -83,7 +83,7 @@ public final class LoopFailures {
    */
   public <T> T search(
       String loop, String step, PodInfo pod, Supplier<Optional<String>> queueWhileWaiting, Supplier<T> work, Supplier<T> fallback) {
-    Searches searches = searchesByLoop.computeIfAbsent(loop, unused -> new Searches());
+    Searches searches = searchesByLoop.computeIfAbsent(loop, _ -> new Searches());
     return forJob(step, pod, () -> {
       T result = work.get();
       searches.hasSucceededInRun = true;

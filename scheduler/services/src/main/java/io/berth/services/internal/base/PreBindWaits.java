@@ -45,7 +45,7 @@ public final class PreBindWaits {
    */
   public CompletionStage<Status> await(List<String> objects, Condition condition, Cancellation cancellation) {
     Wait wait = new Wait(objects, condition);
-    objects.forEach(key -> byObject.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(wait));
+    objects.forEach(key -> byObject.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(wait));
     wait.check();
     if (!wait.result.isDone()) {
       cancellation.onCancel(() -> handle.schedulingExecutor().execute(() -> wait.end(Status.error(String.valueOf(cancellation.reason())))));
@@ -89,7 +89,7 @@ public final class PreBindWaits {
 
     void end(Status status) {
       cancelTimer();
-      objects.forEach(key -> byObject.computeIfPresent(key, (unused, waits) -> waits.remove(this) && waits.isEmpty() ? null : waits));
+      objects.forEach(key -> byObject.computeIfPresent(key, (_, waits) -> waits.remove(this) && waits.isEmpty() ? null : waits));
       result.complete(status);
     }
 

@@ -43,7 +43,7 @@ public final class RejectionKinds {
       if (plugin instanceof RejectionSource source) {
         byName.put(plugin.name(), source);
         if (filters.contains(plugin)) {
-          filtersByProfile.computeIfAbsent(profile, unused -> new HashSet<>()).add(source.rejectionKind());
+          filtersByProfile.computeIfAbsent(profile, _ -> new HashSet<>()).add(source.rejectionKind());
         }
         if (source.rejectionKind() == RejectionKind.SPREAD && filters.contains(plugin) && plugin instanceof PreFilterPlugin spread) {
           spreadByProfile.put(profile, spread);

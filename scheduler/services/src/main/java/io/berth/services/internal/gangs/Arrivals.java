@@ -41,7 +41,7 @@ final class Arrivals {
     if (member.phase != Member.Phase.PENDING || isOld || !member.pod.nominatedNodeName().isEmpty()) {
       return false;
     }
-    Set<Member> waiting = bySubgroup.computeIfAbsent(subgroup, unused -> new LinkedHashSet<>());
+    Set<Member> waiting = bySubgroup.computeIfAbsent(subgroup, _ -> new LinkedHashSet<>());
     if (waiting.add(member)) {
       int count = waiting.size();
       timers.schedule(PAUSE, () -> executor.execute(() -> {

@@ -272,7 +272,7 @@ public final class BrokenGangs {
   /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */
   private void evict(PodInfo pod, String message, Runnable retry) {
     evicting.add(pod.uid());
-    var unused = room.evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
+    var _ = room.evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
         .thenAccept(refusal -> after(refusal.orElse(Duration.ZERO).plus(RETRY), () -> {
           evicting.remove(pod.uid());
           refusal.ifPresent(pause -> retry.run());

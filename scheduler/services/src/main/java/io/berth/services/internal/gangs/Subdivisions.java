@@ -55,7 +55,7 @@ final class Subdivisions {
   }
 
   void tally(Part part, int difference) {
-    Count count = counts.computeIfAbsent(part, unused -> new Count());
+    Count count = counts.computeIfAbsent(part, _ -> new Count());
     count.now += difference;
     boolean mayShapeTree = !part.cluster.isEmpty() || !part.replica.isEmpty() || hasDivided();
     isOutdated |= mayShapeTree && (count.now == 0 || count.now > count.most);

@@ -31,7 +31,7 @@ public final class AwaitedEvents {
   }
 
   public void add(PodInfo pod, Collection<String> plugins) {
-    plugins.forEach(plugin -> uidsByPlugin.computeIfAbsent(plugin, unused -> new LinkedHashSet<>()).add(pod.uid()));
+    plugins.forEach(plugin -> uidsByPlugin.computeIfAbsent(plugin, _ -> new LinkedHashSet<>()).add(pod.uid()));
   }
 
   public boolean isEmpty() {

@@ -138,7 +138,7 @@ public final class HeldDomains {
   private void close(String key, @Nullable NodeInfo node, RoomHold hold) {
     String value = node == null ? null : node.labels().get(key);
     if (value != null) {
-      byKeyAndValue.computeIfAbsent(key, unused -> new HashMap<>()).putIfAbsent(value, hold);
+      byKeyAndValue.computeIfAbsent(key, _ -> new HashMap<>()).putIfAbsent(value, hold);
     }
   }
 

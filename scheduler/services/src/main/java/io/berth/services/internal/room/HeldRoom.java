@@ -190,7 +190,7 @@ public final class HeldRoom {
   }
 
   void add(RoomHold hold) {
-    nodesOf(hold).forEach(node -> byNode.computeIfAbsent(node, unused -> new CopyOnWriteArrayList<>()).add(hold));
+    nodesOf(hold).forEach(node -> byNode.computeIfAbsent(node, _ -> new CopyOnWriteArrayList<>()).add(hold));
     if (hold instanceof JobRoom job) {
       jobs.add(job);
       samples.add(job);

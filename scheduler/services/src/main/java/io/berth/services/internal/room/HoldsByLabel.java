@@ -45,7 +45,7 @@ final class HoldsByLabel {
         .flatMap(pod -> Stream.concat(labelsOf(pod, Side.HAS), rulesOf(pod).map(rule -> rarestLabelOf(rule, Side.SELECTS))))
         .collect(Collectors.toSet());
     filings.put(hold, new Filing(nextNumber++, keys));
-    keys.forEach(key -> holds.computeIfAbsent(key, unused -> new HoldSamples()).add(hold));
+    keys.forEach(key -> holds.computeIfAbsent(key, _ -> new HoldSamples()).add(hold));
   }
 
   void remove(JobRoom hold) {

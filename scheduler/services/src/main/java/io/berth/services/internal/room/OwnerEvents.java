@@ -36,7 +36,7 @@ public final class OwnerEvents implements RoomListener {
       return;
     }
     ObjectRef<?> owner = GroupWarnings.subjectOf(victim.pod());
-    Integer victims = toNotify.computeIfAbsent(reservation, unused -> victimsByOwner(request)).remove(owner);
+    Integer victims = toNotify.computeIfAbsent(reservation, _ -> victimsByOwner(request)).remove(owner);
     if (victims != null) {
       int others = victims - 1;
       String note = "Evicting pod " + victim.pod().name() + (others > 0 ? " and " + others + " more" : "") + ": " + why(request, victim);

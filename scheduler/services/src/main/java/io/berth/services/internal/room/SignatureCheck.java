@@ -51,7 +51,7 @@ public final class SignatureCheck implements NodeChanges.Listener {
       byNode.put(node.name(), known);
     }
     var question = new Question(List.of(plugin, rule.getClass()), signature, preemptor.priority(), victim.uid());
-    Answer first = known.answers().computeIfAbsent(question, unused -> new Answer(preemptor.key(), answer));
+    Answer first = known.answers().computeIfAbsent(question, _ -> new Answer(preemptor.key(), answer));
     if (!first.eligibility().equals(answer)) {
       mismatches.accept(("plugin %s has a wrong victimSignature: for victim %s on node %s, the answer for pod %s is %s, but the cached one "
           + "of pod %s is %s. Add what the answer depends on to the signature, or call handle.nodeChanges() when it changes")

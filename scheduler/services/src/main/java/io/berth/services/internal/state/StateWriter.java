@@ -89,7 +89,7 @@ final class StateWriter {
     CompletableFuture<Packed> packing = handle.blocking(() -> Packed.of(entries)).toCompletableFuture();
     var noWorker = new Alarm(handle, () -> packing.complete(Packed.of(entries))); // a plugin's hanging calls must not stop the state
     noWorker.ringBy(start.plus(LONGEST_PAUSE));
-    var unused = packing.whenComplete((packed, failure) -> {
+    var _ = packing.whenComplete((packed, failure) -> {
       noWorker.cancel();
       serialised(packed, failure, work);
     });
@@ -108,7 +108,7 @@ final class StateWriter {
     if (Arrays.equals(packed.bytes, stored)) {
       written(new WriteOutcome.Done<>(stored));
     } else {
-      var unused = send(packed).thenAcceptAsync(this::written, handle.schedulingExecutor());
+      var _ = send(packed).thenAcceptAsync(this::written, handle.schedulingExecutor());
     }
   }
 
@@ -141,7 +141,7 @@ final class StateWriter {
     long writesBefore = writes;
     boolean settled = !writing && stored.length > 0;
     CompletionStage<WriteOutcome<byte[]>> read = settled ? storage.read() : completedFuture(new WriteOutcome.Done<>(stored));
-    var unused = read.thenAcceptAsync(outcome -> {
+    var _ = read.thenAcceptAsync(outcome -> {
       if (closed) {
         return;
       }

@@ -46,7 +46,7 @@ final class SimulatedManifests implements ManifestCluster {
         options.percentageOfNodesToScore(), options.podInitialBackoff(), options.podMaxBackoff(), settings.gates());
     var setup = new Setup();
     setup.input = List.of(Input.ofPaths(files));
-    setup.configuration = unused -> configuration;
+    setup.configuration = _ -> configuration;
     var problems = new Problems();
     input = new Session(setup, problems).read().orElseThrow(() -> invalid(problems));
   }

@@ -39,7 +39,7 @@ public record ClusterReasons(Map<String, String> messages) {
       String real = messages.getOrDefault(pod, "");
       String lines = "  cluster: " + ControlCharacters.escapeLine(real) + "\n  Berth:   "
           + (result.equals(real) ? "the same" : ControlCharacters.escapeLine(result));
-      groups.computeIfAbsent(lines, unused -> new ArrayList<>()).add(pod);
+      groups.computeIfAbsent(lines, _ -> new ArrayList<>()).add(pod);
     });
     return groups.entrySet().stream()
         .map(group -> TableReport.names(group.getValue()) + "\n" + group.getKey())

@@ -80,7 +80,7 @@ final class EvictionLoops {
   /** Notes that a plugin is about to evict the pod, or has just done so. */
   void evicts(String victimUid, String plugin, List<String> preemptors) {
     Replica replica = replica(victimUid);
-    Losses lost = replica == null ? leaving.get(victimUid) : losses.computeIfAbsent(replica, unused -> new Losses());
+    Losses lost = replica == null ? leaving.get(victimUid) : losses.computeIfAbsent(replica, _ -> new Losses());
     if (lost != null) {
       lost.series().plugins.add(plugin);
       lost.series().preemptors.addAll(preemptors);
@@ -128,7 +128,7 @@ final class EvictionLoops {
     if (plane == null || replica == null) {
       return null;
     }
-    Losses lost = losses.computeIfAbsent(replica, unused -> new Losses());
+    Losses lost = losses.computeIfAbsent(replica, _ -> new Losses());
     leaving.put(pod.getMetadata().getUid(), lost);
     lost.total++;
     lost.atLastInstant = lost.last.equals(loops.now()) ? lost.atLastInstant + 1 : 1;

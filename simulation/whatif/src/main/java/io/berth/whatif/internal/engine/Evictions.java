@@ -191,7 +191,7 @@ final class Evictions implements SimulationFeature {
     Map<String, List<String>> podsByCause = new LinkedHashMap<>();
     for (Eviction eviction : byTaints) {
       String heading = TimeText.of(eviction.at()) + ": " + ControlCharacters.escapeLine(eviction.cause());
-      podsByCause.computeIfAbsent(heading, unused -> new ArrayList<>()).add(eviction.key());
+      podsByCause.computeIfAbsent(heading, _ -> new ArrayList<>()).add(eviction.key());
     }
     String text = podsByCause.entrySet().stream().map(line -> line.getKey() + ", which evicts " + TableReport.names(line.getValue()))
         .collect(Collectors.joining("\n", "Evicted by taints\n", "\n\n"));

@@ -90,7 +90,7 @@ final class PagePods implements Verdicts {
       int index = recorder.indexOf(Workloads.key(pod));
       if (index >= 0 && !PodStates.isBound(pod)) {
         messages.put(index, Objects.requireNonNullElseGet(given.get(Workloads.key(pod)), () -> reasons.messageOf(pod)));
-        claims.computeIfPresent(index, (unused, earlier) -> claimsOf(pod)); // its claims may be younger than it
+        claims.computeIfPresent(index, (_, earlier) -> claimsOf(pod)); // its claims may be younger than it
       }
     }
     return new PodDetails(claims, fromClaims, messages);

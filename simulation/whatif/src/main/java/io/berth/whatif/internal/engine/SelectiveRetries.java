@@ -213,7 +213,7 @@ final class SelectiveRetries implements SimulationFeature {
   private boolean mayHaveRoom(Waiting waiting) {
     if (waiting.check == null) {
       var own = new RoomCheck(waiting.pod, SchedulerServices.of(handle()).rejectionKinds.nodeFiltersOf(waiting.pod), handle().snapshot());
-      waiting.check = checksBySignature.computeIfAbsent(own.signature(), unused -> own);
+      waiting.check = checksBySignature.computeIfAbsent(own.signature(), _ -> own);
     }
     if (failedChecks.contains(waiting.check)) {
       return false;

@@ -142,7 +142,7 @@ public final class InputGaps {
     pods.stream().filter(pod -> pod.getSpec().getAffinity() != null).forEach(pod -> terms(PodInfo.of(pod, any -> PodResources.NONE))
         .filter(term -> !term.namespaceSelector().isNothing())
         .filter(term -> term.namespaceSelector().requirements().stream().anyMatch(on -> !on.key().equals(ImpliedObjects.NAME_LABEL)))
-        .forEach(term -> owners.computeIfAbsent(term, unused -> new ArrayList<>()).add(pod)));
+        .forEach(term -> owners.computeIfAbsent(term, _ -> new ArrayList<>()).add(pod)));
     return owners;
   }
 

@@ -186,7 +186,7 @@ final class Levels {
     double used = amounts.used.doubleValue();
     double total = amounts.total.doubleValue();
     return ofCluster ? levelOf("", "", used, total) : known.computeIfAbsent(amounts,
-        unused -> levelOf(AmountText.forPeople(amounts.name, amounts.used), AmountText.forPeople(amounts.name, amounts.total), used,
+        _ -> levelOf(AmountText.forPeople(amounts.name, amounts.used), AmountText.forPeople(amounts.name, amounts.total), used,
             total));
   }
 
@@ -206,7 +206,7 @@ final class Levels {
   }
 
   private Account account(int node) {
-    return accounts.computeIfAbsent(node, unused -> new Account());
+    return accounts.computeIfAbsent(node, _ -> new Account());
   }
 
   private BigInteger[] zeros() {

@@ -89,7 +89,7 @@ final class Forecast {
   }
 
   private void addUser(String node, String pod) {
-    usersOfUnstarted.computeIfAbsent(node, unused -> new ArrayList<>()).add(pod);
+    usersOfUnstarted.computeIfAbsent(node, _ -> new ArrayList<>()).add(pod);
   }
 
   private static List<Arrival> arrivalsIn(Simulation simulation) {
@@ -143,7 +143,7 @@ final class Forecast {
   Map<String, String> neededNodes(Set<String> exceptPods) {
     Map<String, Set<String>> workloads = new TreeMap<>();
     arrivals.stream().filter(each -> !exceptPods.contains(each.pod))
-        .forEach(each -> workloads.computeIfAbsent(each.node, unused -> new TreeSet<>()).add(each.workload));
+        .forEach(each -> workloads.computeIfAbsent(each.node, _ -> new TreeSet<>()).add(each.workload));
     Map<String, String> reasons = new TreeMap<>();
     workloads.forEach(
         (node, names) -> reasons.put(node, "is needed for " + TableReport.names(List.copyOf(names)) + " after the changes under way"));

@@ -195,7 +195,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
       String winners = evictedFor.getOrDefault(key, "");
       String fate = winners.isEmpty() ? "would " + PENDING : "would be evicted for " + winners + " and then " + PENDING;
       String why = fate + pod.message().replaceFirst("\\. (pod group )?preemption: .*", "");
-      pods.computeIfAbsent(why, unused -> new ArrayList<>()).add(key);
+      pods.computeIfAbsent(why, _ -> new ArrayList<>()).add(key);
     }
     List<Pod> lost = displaced.notReplaced();
     List<Shortfall> shortfalls = lost.isEmpty() ? List.of() : simulation.controlPlane().shortfalls();

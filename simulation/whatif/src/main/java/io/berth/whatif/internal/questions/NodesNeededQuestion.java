@@ -192,7 +192,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
       }
       String key = pod.namespace() + "/" + pod.pod();
       Optional<String> message =
-          messages.computeIfAbsent(pod.rejections(), unused -> world.explanations().explain(key).map(Explanation::message));
+          messages.computeIfAbsent(pod.rejections(), _ -> world.explanations().explain(key).map(Explanation::message));
       return new PendingPod(pod.namespace(), pod.pod(), Caveats.withoutNotFound(message.orElse(pod.message())), pod.rejections());
     }).toList();
   }

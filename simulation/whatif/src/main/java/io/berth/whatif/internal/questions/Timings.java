@@ -106,7 +106,7 @@ final class Timings {
   }
 
   PlacedReplicas withoutAction(int timing) {
-    return withoutAction.computeIfAbsent(timing, unused -> PlacedReplicas.in(play(timing, Simulation::settle)));
+    return withoutAction.computeIfAbsent(timing, _ -> PlacedReplicas.in(play(timing, Simulation::settle)));
   }
 
   /** Returns a new simulation in which the action has been taken and the changes have ended. */

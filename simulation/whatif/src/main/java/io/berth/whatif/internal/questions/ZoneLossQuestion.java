@@ -170,7 +170,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     String label = labelOf(zone);
     Map<String, Set<String>> byValue = new TreeMap<>();
     all.stream().map(Node::getMetadata).filter(node -> node.getLabels().containsKey(label))
-        .forEach(node -> byValue.computeIfAbsent(node.getLabels().get(label), unused -> new TreeSet<>()).add(node.getName()));
+        .forEach(node -> byValue.computeIfAbsent(node.getLabels().get(label), _ -> new TreeSet<>()).add(node.getName()));
     Set<String> nodes = byValue.get(valueOf(zone));
     if (nodes == null) {
       String values = TableReport.names(List.copyOf(byValue.keySet()));

@@ -45,7 +45,7 @@ public record ShareReport(
 
   private static List<String> grouped(Map<String, String> reasonsByPod) {
     Map<String, List<String>> podsByReason = new TreeMap<>();
-    reasonsByPod.forEach((pod, reason) -> podsByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(pod));
+    reasonsByPod.forEach((pod, reason) -> podsByReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(pod));
     return podsByReason.entrySet().stream().map(same -> some(same.getValue()) + ": " + same.getKey()).toList();
   }
 

@@ -147,7 +147,7 @@ public final class CustomWorkloads {
 
   private List<HasMetadata> namesakes(Manifest manifest) {
     HasMetadata object = manifest.object();
-    return withRules.computeIfAbsent(object.getKind() + "/" + object.getMetadata().getName(), unused -> new ArrayList<>());
+    return withRules.computeIfAbsent(object.getKind() + "/" + object.getMetadata().getName(), _ -> new ArrayList<>());
   }
 
   /** Expands the cluster's objects, the changes and the script. A change of an object that a plugin watches is kept as well. */
@@ -469,7 +469,7 @@ public final class CustomWorkloads {
   private void noteIfIdle(Manifest manifest, Rule.Pods pods, boolean fromDump) {
     if (pods.groups().stream().allMatch(group -> group.replicas() == 0) && (!fromDump || pods.inactive().contains("suspended"))) {
       String reason = pods.inactive().isEmpty() ? "no replicas are asked for" : pods.inactive();
-      idleByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(manifest.subject());
+      idleByReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(manifest.subject());
     }
   }
 

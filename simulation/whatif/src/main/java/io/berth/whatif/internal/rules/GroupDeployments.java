@@ -57,7 +57,7 @@ final class GroupDeployments {
     String suffix = group.name().isEmpty() ? source.object().getKind() : group.name();
     String name = meta.getName() + "-" + suffix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
     while (cluster.find("Deployment", meta.getNamespace(), name) != null
-        || !names.computeIfAbsent(meta.getNamespace() + "/" + name, unused -> id).equals(id)) {
+        || !names.computeIfAbsent(meta.getNamespace() + "/" + name, _ -> id).equals(id)) {
       name += "-pods";
     }
     return name;

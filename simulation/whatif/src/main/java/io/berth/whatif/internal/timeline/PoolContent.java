@@ -122,7 +122,7 @@ final class PoolContent {
 
   /** Adds a result of the claim with this index. The pool need not have the device yet. */
   void allocate(int claim, DeviceRequestAllocationResult result) {
-    resultsByClaim.computeIfAbsent(claim, unused -> new ArrayList<>()).add(result);
+    resultsByClaim.computeIfAbsent(claim, _ -> new ArrayList<>()).add(result);
     count(result, 1);
   }
 
@@ -188,7 +188,7 @@ final class PoolContent {
   }
 
   private CounterUse counter(CounterId id) {
-    return counters.computeIfAbsent(id, unused -> new CounterUse());
+    return counters.computeIfAbsent(id, _ -> new CounterUse());
   }
 
   /** Names the held devices that leave too little of a counter for a free one; empty if there are none. */

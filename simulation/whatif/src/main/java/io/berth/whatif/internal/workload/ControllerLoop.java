@@ -85,7 +85,7 @@ final class ControllerLoop implements Executor, Timers {
   }
 
   private void ended(long set) {
-    pendingTimers.computeIfPresent(set, (unused, count) -> count == 1 ? null : count - 1);
+    pendingTimers.computeIfPresent(set, (_, count) -> count == 1 ? null : count - 1);
   }
 
   @Override

@@ -32,7 +32,7 @@ final class ExclusiveDisks {
   }
 
   void started(Pod pod) {
-    claimKeys(pod).forEach(key -> users.computeIfAbsent(key, unused -> new LinkedHashMap<>()).put(pod.getMetadata().getUid(), pod));
+    claimKeys(pod).forEach(key -> users.computeIfAbsent(key, _ -> new LinkedHashMap<>()).put(pod.getMetadata().getUid(), pod));
   }
 
   /** Returns whether the pod was the user of a claim. */

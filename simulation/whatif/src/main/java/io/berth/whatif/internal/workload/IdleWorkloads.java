@@ -42,7 +42,7 @@ public final class IdleWorkloads {
       }
       String reason = stored == null ? null : reason(stored, dumped.contains(manifest.subject()));
       if (reason != null && !given.getMetadata().getAnnotations().containsKey(Workloads.CUSTOM_SOURCE)) {
-        byReason.computeIfAbsent(reason, unused -> new LinkedHashSet<>()).add(manifest.subject());
+        byReason.computeIfAbsent(reason, _ -> new LinkedHashSet<>()).add(manifest.subject());
       }
     }
     Set<String> active = byReason.isEmpty() ? Set.of() : withPods.get();

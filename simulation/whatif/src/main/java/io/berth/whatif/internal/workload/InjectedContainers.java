@@ -58,7 +58,7 @@ final class InjectedContainers {
       OwnerReference owner = OwnerReferences.controllerOf(manifest.object());
       if (manifest.object() instanceof Pod pod && owner != null) {
         String key = owner.getKind() + " " + pod.getMetadata().getNamespace() + "/" + owner.getName();
-        byOwner.computeIfAbsent(key, unused -> new ArrayList<>()).add(pod);
+        byOwner.computeIfAbsent(key, _ -> new ArrayList<>()).add(pod);
       }
     }
     byOwner.forEach((owner, pods) -> {

@@ -45,7 +45,7 @@ final class KubeletAdmission {
       reason = unallocatedClaim(draft);
     }
     if (reason == null) {
-      admitted.computeIfAbsent(name, unused -> new HashMap<>()).put(Workloads.key(draft), draft);
+      admitted.computeIfAbsent(name, _ -> new HashMap<>()).put(Workloads.key(draft), draft);
     }
     return reason == null ? null : "the kubelet of node " + name + " would refuse the pod: " + reason;
   }
@@ -66,7 +66,7 @@ final class KubeletAdmission {
     String name = node.getMetadata().getName();
     Map<String, Pod> pods = new HashMap<>();
     kubelets.podsOn(name).forEach(pod -> pods.put(Workloads.key(pod), pod));
-    admitted.getOrDefault(name, Map.of()).forEach((key, draft) -> pods.computeIfAbsent(key, unused -> cluster.get(draft)));
+    admitted.getOrDefault(name, Map.of()).forEach((key, draft) -> pods.computeIfAbsent(key, _ -> cluster.get(draft)));
     NodeInfo info = NodeInfo.of(node);
     for (Pod pod : pods.values()) {
       if (PodStates.isActive(pod) && PodStates.node(pod).equals(name)) {

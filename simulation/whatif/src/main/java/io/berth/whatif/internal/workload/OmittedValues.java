@@ -48,7 +48,7 @@ public final class OmittedValues {
       return PrivateValues.copyOf(map,
           (key, inner) -> isElement && (key.equals("name") || key.equals("valueFrom")) ? inner : omitAll(inner, false));
     }
-    return isValue(value) ? placeholders.computeIfAbsent(value, unused -> "<omitted " + (placeholders.size() + 1) + ">") : value;
+    return isValue(value) ? placeholders.computeIfAbsent(value, _ -> "<omitted " + (placeholders.size() + 1) + ">") : value;
   }
 
   /** Without the fields of the last manifest, an applied manifest could not remove one. */

@@ -162,7 +162,7 @@ public final class PodHistory {
     if (!replica.vacant && (deleted || pod.isMarkedForDeletion() || PodStates.phase(pod).equals("Failed"))) {
       replica.vacant = true;
       byFormerKey.put(Workloads.key(pod), replica);
-      vacancies.computeIfAbsent(slot(pod), unused -> new ArrayDeque<>(1)).add(replica);
+      vacancies.computeIfAbsent(slot(pod), _ -> new ArrayDeque<>(1)).add(replica);
     }
   }
 

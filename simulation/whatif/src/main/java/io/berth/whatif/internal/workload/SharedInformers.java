@@ -78,7 +78,7 @@ final class SharedInformers implements ClusterEvents {
 
   @SuppressWarnings("unchecked") // an informer is stored under its own kind
   private <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
-    return (Informer<T>) informers.computeIfAbsent(kind, unused -> new Informer<>(kind));
+    return (Informer<T>) informers.computeIfAbsent(kind, _ -> new Informer<>(kind));
   }
 
   private final class Informer<T extends HasMetadata> {
