@@ -4,6 +4,9 @@
 # The user's options, in the order in which the virtual machine reads them.
 user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${BERTH_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
 
+# Without this, Java warns when CP-SAT loads its library. A class-data archive must be made with the same option.
+native_access=--enable-native-access=ALL-UNNAMED
+
 # The virtual machine refuses to start with two collectors. A file of options may name one too.
 may_have_chosen_collector() {
   for option in $user_options; do
@@ -38,5 +41,5 @@ archive_fits() (
   done
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   # shellcheck disable=SC2086
-  "$1" $relevant -XX:-UsePerfData -Xshare:on -XX:SharedArchiveFile="$2" -cp "$3" -version > /dev/null 2>&1
+  "$1" "$native_access" $relevant -XX:-UsePerfData -Xshare:on -XX:SharedArchiveFile="$2" -cp "$3" -version > /dev/null 2>&1
 )
