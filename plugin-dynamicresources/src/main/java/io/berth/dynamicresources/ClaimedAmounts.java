@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.NodeAllocatableResource;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,7 @@ final class ClaimedAmounts {
     List<ExtraResources> entries = new ArrayList<>(List.of(new ExtraResources("", requests, limits)));
     containers(spec).map(Container::getName).filter(limitsByContainer::containsKey).forEach(name -> entries.add(
         new ExtraResources(name, requestsByContainer.getOrDefault(name, Map.of()), limitsByContainer.getOrDefault(name, Map.of()))));
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   static Stream<Container> containers(PodSpec spec) {

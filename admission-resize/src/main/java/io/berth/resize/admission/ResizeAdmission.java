@@ -14,6 +14,7 @@ import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -154,7 +155,7 @@ public final class ResizeAdmission {
           ? finiteBounds(queue, used, added, member.preemptible()).stream().filter(bound -> bound.added().signum() > 0).toList()
           : Breach.ofResize(queue, used.plus(accounting.keptFromResizes(queue)), added, member.preemptible()));
     }
-    return breaches;
+    return Collections.unmodifiableList(breaches);
   }
 
   /** {@code releasing} is the part of the breaches' usage that the pod's earlier resize gives back. */

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.objects.internal.workloads.LeaderLabels;
 import io.berth.resize.kai.KaiPodGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,7 +124,7 @@ final class GangCores {
           .forEach(member -> outdated.add(member.pod.key()));
     }
     changed.clear();
-    return outdated;
+    return Collections.unmodifiableList(outdated);
   }
 
   private static boolean isLeader(QueuePod pod) {

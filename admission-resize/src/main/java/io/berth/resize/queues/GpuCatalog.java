@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -102,7 +103,7 @@ final class GpuCatalog {
     for (List<GpuClaim.Option> options : leftTo(key, claim)) {
       requests.add(new RequestCosts(options, most.isEmpty() ? null : most.get(requests.size()), estimates));
     }
-    return requests;
+    return Collections.unmodifiableList(requests);
   }
 
   /** Returns the alternatives of each request that the claim's size leaves. */

@@ -453,23 +453,18 @@ public final class QueueAccounting {
   private void set(HasMetadata object, boolean exists) {
     String name = requireNonNullElse(object.getMetadata().getName(), "");
     String key = QueuePod.keyOf(object);
-    if (object instanceof KaiQueue queue) {
-      setQueue(name, exists ? QueueInfo.of(queue) : null);
-    } else if (object instanceof KaiPodGroup group) {
-      setPodGroup(key, exists ? group : null);
-    } else if (object instanceof PriorityClass priority) {
-      setPriorityClass(name, exists ? priority : null);
-    } else if (object instanceof ResourceClaim claim) {
-      recharge(gpus.setClaim(key, exists ? claim : null) ? byClaim.get(key) : List.of());
-    } else if (object instanceof Node node) {
-      setNode(name, exists ? node : null);
-    } else if (object instanceof ResourceSlice slice) {
-      setSlice(name, exists ? slice : null);
-    } else if (object instanceof DeviceClass deviceClass) {
-      gpus.setClass(name, exists ? deviceClass : null);
-      rechargeDeviceUsers();
-    } else {
-      setOwner(object, exists);
+    switch (object) {
+      case KaiQueue queue -> setQueue(name, exists ? QueueInfo.of(queue) : null);
+      case KaiPodGroup group -> setPodGroup(key, exists ? group : null);
+      case PriorityClass priority -> setPriorityClass(name, exists ? priority : null);
+      case ResourceClaim claim -> recharge(gpus.setClaim(key, exists ? claim : null) ? byClaim.get(key) : List.of());
+      case Node node -> setNode(name, exists ? node : null);
+      case ResourceSlice slice -> setSlice(name, exists ? slice : null);
+      case DeviceClass deviceClass -> {
+        gpus.setClass(name, exists ? deviceClass : null);
+        rechargeDeviceUsers();
+      }
+      default -> setOwner(object, exists);
     }
   }
 

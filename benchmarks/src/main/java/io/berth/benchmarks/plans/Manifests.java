@@ -160,6 +160,7 @@ final class Manifests {
     yaml.append(format("---\napiVersion: %s\nkind: %s\nmetadata: {%s}\n%s\n", version, kind, metadata, body));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation would be this module's only use of its library
   private static String format(String pattern, Object... values) {
     return String.format(Locale.ROOT, pattern, values);
   }

@@ -42,17 +42,6 @@ final class ChartOwners {
       "argoproj.io/CronWorkflow argoproj.io/Workflow",
       "serving.knative.dev/Service serving.knative.dev/Configuration serving.knative.dev/Revision",
       "kubevirt.io/VirtualMachine kubevirt.io/VirtualMachineInstance");
-  private static final String CRD = """
-      apiVersion: apiextensions.k8s.io/v1
-      kind: CustomResourceDefinition
-      metadata: {name: %1$s.%2$s, annotations: {api-approved.kubernetes.io: unapproved}} # groups below k8s.io need it
-      spec:
-        group: %2$s
-        scope: Namespaced
-        names: {kind: %3$s, plural: %1$s}
-        versions:
-        - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-      """;
   private static final String POD_SPEC = """
       {schedulerName: berth, restartPolicy: %s, terminationGracePeriodSeconds: 0, nodeSelector: {pool: main},
         containers: [{name: c, image: c, resources: {requests: {cpu: 1}}}]}""";
@@ -181,7 +170,17 @@ final class ChartOwners {
     for (String groupKind : kinds.split(" ", -1)) {
       String[] parts = groupKind.split("/", -1);
       String plural = parts[1].toLowerCase(Locale.ROOT) + "s";
-      client.resource(CRD.formatted(plural, parts[0], parts[1])).serverSideApply();
+      client.resource("""
+          apiVersion: apiextensions.k8s.io/v1
+          kind: CustomResourceDefinition
+          metadata: {name: %1$s.%2$s, annotations: {api-approved.kubernetes.io: unapproved}} # groups below k8s.io need it
+          spec:
+            group: %2$s
+            scope: Namespaced
+            names: {kind: %3$s, plural: %1$s}
+            versions:
+            - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+          """.formatted(plural, parts[0], parts[1])).serverSideApply();
       String path = "/apis/" + parts[0] + "/v1/namespaces/" + NAMESPACE + "/" + plural;
       await("the kind " + groupKind, () -> client.raw(path) != null);
       String created = client.raw(path, "POST", Map.of("apiVersion", parts[0] + "/v1", "kind", parts[1], "metadata", metadata));

@@ -23,23 +23,7 @@ import java.util.stream.Stream;
  */
 public final class KueueChecks {
   private static final String API = "kueue.x-k8s.io/v1beta2";
-  /** The pods get the pool's node selector only from this flavor, so their nodes show that Berth has followed Kueue's choice. */
-  private static final String QUEUE = """
-      {apiVersion: %1$s, kind: ResourceFlavor, metadata: {name: %2$s}, spec: {nodeLabels: {pool: %2$s}}}
-      ---
-      {apiVersion: %1$s, kind: ClusterQueue, metadata: {name: %2$s}, spec: {namespaceSelector: {},
-        preemption: {withinClusterQueue: LowerPriority},
-        resourceGroups: [{coveredResources: [%3$s], flavors: [{name: %2$s, resources: [{name: %3$s, nominalQuota: %4$d}]}]}]}}
-      ---
-      {apiVersion: %1$s, kind: LocalQueue, metadata: {name: team, namespace: %2$s}, spec: {clusterQueue: %2$s}}""";
   private static final String PRIORITY = "{apiVersion: %s, kind: WorkloadPriorityClass, metadata: {name: %s}, value: %d}";
-  /** It is created suspended, as Kueue's webhook would leave it. */
-  private static final String JOB = """
-      {apiVersion: batch/v1, kind: Job,
-        metadata: {name: %1$s, namespace: %2$s, labels: {kueue.x-k8s.io/queue-name: team, kueue.x-k8s.io/priority-class: %3$s}},
-        spec: {suspend: true, parallelism: %4$d, completions: %4$d, template: {metadata: {labels: {app: %1$s}},
-          spec: {schedulerName: berth, restartPolicy: Never, resourceClaims: [%5$s],
-            containers: [{name: main, image: registry.example/pause, resources: {%6$s}}]}}}}""";
 
   /** What each pod of a Job asks for, and the resource that Kueue charges for it. */
   private enum Demand {
@@ -191,12 +175,28 @@ public final class KueueChecks {
 
   private GangPool poolWithQuota(String name, Demand demand, int quota) throws InterruptedException {
     GangPool pool = GangPool.create(world, name);
-    create(QUEUE.formatted(API, name, demand.resource, quota));
+    // The pods get the pool's node selector only from this flavor, so their nodes show that Berth has followed Kueue's choice.
+    create("""
+        {apiVersion: %1$s, kind: ResourceFlavor, metadata: {name: %2$s}, spec: {nodeLabels: {pool: %2$s}}}
+        ---
+        {apiVersion: %1$s, kind: ClusterQueue, metadata: {name: %2$s}, spec: {namespaceSelector: {},
+          preemption: {withinClusterQueue: LowerPriority},
+          resourceGroups: [{coveredResources: [%3$s], flavors: [{name: %2$s, resources: [{name: %3$s, nominalQuota: %4$d}]}]}]}}
+        ---
+        {apiVersion: %1$s, kind: LocalQueue, metadata: {name: team, namespace: %2$s}, spec: {clusterQueue: %2$s}}""".formatted(API, name,
+        demand.resource, quota));
     return pool;
   }
 
   private void addJob(GangPool pool, String name, String priority, int pods, Demand demand) {
-    create(JOB.formatted(name, pool.name(), priority, pods, demand.claims, demand.ofContainer));
+    // It is created suspended, as Kueue's webhook would leave it.
+    create("""
+        {apiVersion: batch/v1, kind: Job,
+          metadata: {name: %1$s, namespace: %2$s, labels: {kueue.x-k8s.io/queue-name: team, kueue.x-k8s.io/priority-class: %3$s}},
+          spec: {suspend: true, parallelism: %4$d, completions: %4$d, template: {metadata: {labels: {app: %1$s}},
+            spec: {schedulerName: berth, restartPolicy: Never, resourceClaims: [%5$s],
+              containers: [{name: main, image: registry.example/pause, resources: {%6$s}}]}}}}""".formatted(name, pool.name(), priority,
+        pods, demand.claims, demand.ofContainer));
   }
 
   private Job job(GangPool pool, String name) {

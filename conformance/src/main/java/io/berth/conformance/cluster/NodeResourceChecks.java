@@ -51,7 +51,7 @@ final class NodeResourceChecks {
         .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\": {\"declaredFeatures\": [\"DRAExtraNodeAllocatableResources\"]}}");
     world.client().resourceList(OBJECTS).create();
     Process controller = berth.startControllers(kubeconfig, "resourceclaim-controller");
-    try (BerthProcess unused =
+    try (BerthProcess _ =
         berth.runAlone("cores.log", "--scheduler-name", NAME, "--feature-gates", "DRANodeAllocatableResources=true")) {
       checks.check("claimed CPUs: the pod is bound with the status that the kubelet needs", this::isBoundWithStatus);
       checks.check("claimed CPUs: a second pod waits for the first one's CPUs", this::waitsForCpus);

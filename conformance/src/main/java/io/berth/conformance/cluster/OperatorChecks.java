@@ -30,9 +30,6 @@ public final class OperatorChecks {
   private static final String VOLCANO_JOB = """
       {apiVersion: batch.volcano.sh/v1alpha1, kind: Job, metadata: {name: JOB}, spec: {schedulerName: volcano, queue: default, minAvailable: 3,
         tasks: [{name: master, replicas: 1, template: %1$s}, {name: worker, replicas: 2, template: %1$s}]}}""".formatted(TEMPLATE);
-  private static final String PYTORCH_JOB = """
-      {apiVersion: kubeflow.org/v1, kind: PyTorchJob, metadata: {name: JOB},
-        spec: {pytorchReplicaSpecs: {Master: {replicas: 1, template: %1$s}, Worker: {replicas: 2, template: %1$s}}}}""";
 
   private final World world;
   private final BerthProcess.Command berth;
@@ -89,7 +86,10 @@ public final class OperatorChecks {
     for (String scheduler : List.of("volcano", "berth")) {
       Process operator = berth.startOperator(kubeconfig, "training-operator", "--gang-scheduler-name=" + scheduler);
       GangPool pool = poolWithTwoJobs("pytorch-" + scheduler, "kubeflow.org/v1", "pytorchjobs",
-          PYTORCH_JOB.formatted(TEMPLATE.replace("schedulerName: volcano, ", "")));
+          """
+              {apiVersion: kubeflow.org/v1, kind: PyTorchJob, metadata: {name: JOB},
+                spec: {pytorchReplicaSpecs: {Master: {replicas: 1, template: %1$s}, Worker: {replicas: 2, template: %1$s}}}}"""
+              .formatted(TEMPLATE.replace("schedulerName: volcano, ", "")));
       checks.check("two PyTorchJobs with the gang scheduler " + scheduler + " run one after the other", () -> runsInTurn(pool));
       for (String job : List.of("a", "b")) {
         world.client().genericKubernetesResources("kubeflow.org/v1", "PyTorchJob").inNamespace(pool.name()).withName(job).delete();

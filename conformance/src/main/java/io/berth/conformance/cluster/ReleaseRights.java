@@ -32,28 +32,6 @@ final class ReleaseRights {
       metadata: {name: read-topologies}
       rules: [{apiGroups: [kai.scheduler], resources: [topologies], verbs: [list, watch]}]
       """;
-  private static final String OF_NAMESPACE = """
-      apiVersion: v1
-      kind: ServiceAccount
-      metadata: {name: berth, namespace: %1$s}
-      ---
-      apiVersion: scheduling.run.ai/v2alpha2
-      kind: PodGroup
-      metadata: {name: anywhere, namespace: %1$s}
-      spec: {queue: open, minMember: 2}
-      ---
-      apiVersion: scheduling.run.ai/v2alpha2
-      kind: PodGroup
-      metadata: {name: together, namespace: %1$s}
-      spec: {queue: open, minMember: 2, topologyConstraint: {topology: nodes, requiredTopologyLevel: kubernetes.io/hostname}}
-      """;
-  private static final String BINDING = """
-      apiVersion: rbac.authorization.k8s.io/v1
-      kind: ClusterRoleBinding
-      metadata: {name: "%1$s:%2$s"}
-      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "%2$s"}
-      subjects: [{kind: ServiceAccount, name: berth, namespace: %1$s}]
-      """;
 
   private final World world;
   private final KubernetesClient client;
@@ -78,7 +56,21 @@ final class ReleaseRights {
 
   private void play(String namespace, String example, String... roles) throws IOException, InterruptedException {
     world.namespace(namespace);
-    client.resourceList(OF_NAMESPACE.formatted(namespace)).create();
+    client.resourceList("""
+        apiVersion: v1
+        kind: ServiceAccount
+        metadata: {name: berth, namespace: %1$s}
+        ---
+        apiVersion: scheduling.run.ai/v2alpha2
+        kind: PodGroup
+        metadata: {name: anywhere, namespace: %1$s}
+        spec: {queue: open, minMember: 2}
+        ---
+        apiVersion: scheduling.run.ai/v2alpha2
+        kind: PodGroup
+        metadata: {name: together, namespace: %1$s}
+        spec: {queue: open, minMember: 2, topologyConstraint: {topology: nodes, requiredTopologyLevel: kubernetes.io/hostname}}
+        """.formatted(namespace)).create();
     List.of(roles).forEach(role -> grant(namespace, role));
     String token = ChartPod.token(client, namespace, "berth");
     Path kubeconfig = ChartPod.kubeconfig(berth, berth.folder().resolve(namespace + ".kubeconfig"), token);
@@ -107,7 +99,13 @@ final class ReleaseRights {
   }
 
   private void grant(String namespace, String role) {
-    client.resource(BINDING.formatted(namespace, role)).create();
+    client.resource("""
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRoleBinding
+        metadata: {name: "%1$s:%2$s"}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "%2$s"}
+        subjects: [{kind: ServiceAccount, name: berth, namespace: %1$s}]
+        """.formatted(namespace, role)).create();
   }
 
   private static Pod pod(String namespace, String name) {

@@ -53,12 +53,6 @@ public final class VolumeChecks {
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "%1$s"}
       subjects: [{kind: ServiceAccount, name: volumes, namespace: volumes}]
       """;
-  private static final String CSI_NODE = """
-      apiVersion: storage.k8s.io/v1
-      kind: CSINode
-      metadata: {name: %1$s}
-      spec: {drivers: [{name: disk.example.com, nodeID: %1$s, allocatable: {count: 1}}]}
-      """;
   private static final String STATEFUL_SET = """
       apiVersion: apps/v1
       kind: StatefulSet
@@ -112,7 +106,12 @@ public final class VolumeChecks {
     NodePool pool = NodePool.create(world, NAME);
     for (String node : NODES) {
       pool.addNode(node, "8");
-      create(CSI_NODE.formatted(node));
+      create("""
+          apiVersion: storage.k8s.io/v1
+          kind: CSINode
+          metadata: {name: %1$s}
+          spec: {drivers: [{name: disk.example.com, nodeID: %1$s, allocatable: {count: 1}}]}
+          """.formatted(node));
     }
     create(OBJECTS);
     create(BINDING.formatted("system:kube-scheduler"));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -77,7 +78,7 @@ record OutputComparison(CommandProcess released, CommandProcess current) {
     Set<String> lost = new TreeSet<>();
     addLostKeys("", List.of(JsonMapper.shared().readTree(before.out())), List.of(JsonMapper.shared().readTree(after.out())), lost);
     lost.forEach(key -> found.add("lacks " + key));
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   private static boolean fails(CommandProcess.Result result, String finding) {

@@ -10,6 +10,7 @@ import io.berth.scenario.World;
 import io.berth.scenario.internal.WorldObserver;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -118,7 +119,7 @@ final class GangRestChecks implements WorldObserver {
       if (gang.missing(leaf, counts) > 0) {
         seated.subList(before, seated.size()).clear();
       } else if (!seated.isEmpty() && gang.hasMinimum(counts)) {
-        return seated;
+        return Collections.unmodifiableList(seated);
       }
     }
     return List.of();

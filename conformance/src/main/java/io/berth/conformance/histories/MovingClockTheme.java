@@ -34,7 +34,7 @@ record MovingClockTheme() implements Theme {
         WorldAccess.get().observe(world, new SchedulerClock(new MovingClock(world.time())));
       }
 
-      /** A timer is a millisecond late, and the reads before it add up to a few more. */
+      // A timer is a millisecond late, and the reads before it add up to a few more.
       @Override
       public Duration lateness() {
         return Duration.ofMillis(10);

@@ -88,23 +88,24 @@ final class NaiveGangs {
   @Nullable NaiveGang of(Pod pod) {
     Link link = link(pod);
     HasMetadata root = link == null ? null : root(link);
-    if (root instanceof PodGroup group) {
-      Leaf leaf = leaf(group.getSpec());
-      return gang(root, Map.of(group.getMetadata().getName(), leaf), 1, leaf.keys(), false,
-          group.getSpec().getDisruptionMode() == null ? Disruption.SINGLE : Disruption.ALL);
-    } else if (root instanceof CompositePodGroup group) {
-      return composite(group);
-    } else if (root instanceof KaiPodGroup group) {
-      return kai(group);
-    } else if (root instanceof SpecObject group) {
-      Map<String, Leaf> tasks = new TreeMap<>();
-      if (group.getSpec().get("minTaskMember") instanceof Map<?, ?> byTask) {
-        byTask.forEach((task, pods) -> tasks.put(task.toString(), new Leaf(number(pods), List.of())));
+    return switch (root) {
+      case PodGroup group -> {
+        Leaf leaf = leaf(group.getSpec());
+        yield gang(group, Map.of(group.getMetadata().getName(), leaf), 1, leaf.keys(), false,
+            group.getSpec().getDisruptionMode() == null ? Disruption.SINGLE : Disruption.ALL);
       }
-      return tasks.isEmpty() ? flat(root, number(group.getSpec().get("minMember")), List.of(), false)
-          : gang(root, tasks, tasks.size(), List.of(), false, Disruption.CORE);
-    }
-    return null;
+      case CompositePodGroup group -> composite(group);
+      case KaiPodGroup group -> kai(group);
+      case SpecObject group -> {
+        Map<String, Leaf> tasks = new TreeMap<>();
+        if (group.getSpec().get("minTaskMember") instanceof Map<?, ?> byTask) {
+          byTask.forEach((task, pods) -> tasks.put(task.toString(), new Leaf(number(pods), List.of())));
+        }
+        yield tasks.isEmpty() ? flat(group, number(group.getSpec().get("minMember")), List.of(), false)
+            : gang(group, tasks, tasks.size(), List.of(), false, Disruption.CORE);
+      }
+      case null, default -> null;
+    };
   }
 
   private static boolean mayBelongTo(HasMetadata root, Link link) {

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -176,7 +177,7 @@ final class NaiveQueues {
       }
       path.add(name);
     }
-    return path;
+    return Collections.unmodifiableList(path);
   }
 
   List<String> path(Pod pod) {

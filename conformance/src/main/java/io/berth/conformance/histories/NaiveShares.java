@@ -188,7 +188,7 @@ final class NaiveShares {
         }
       }
     }
-    Comparator<String> largestFirst = Comparator.comparing(name -> -cutOffs.getOrDefault(name, 0.0));
+    Comparator<String> largestFirst = Comparator.comparingDouble(name -> -cutOffs.getOrDefault(name, 0.0));
     for (String name : peers.stream().filter(cutOffs::containsKey).sorted(largestFirst).toList()) {
       rest -= give(name, resource, Math.min(unit, rest));
     }

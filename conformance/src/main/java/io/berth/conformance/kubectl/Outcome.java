@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
@@ -45,6 +46,6 @@ record Outcome(List<String> pods, List<String> warnings, List<String> refusals) 
     if (!refusals.isEmpty() && refusals.stream().noneMatch(simulated.output()::contains)) {
       lines.add("missing refusal: " + refusals);
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 }

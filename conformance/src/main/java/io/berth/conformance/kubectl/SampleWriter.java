@@ -70,16 +70,22 @@ final class SampleWriter {
   }
 
   private void writeOtherFiles() throws IOException {
-    if (sample.form() == Form.TWO_FILES) {
-      boolean rollsOut = sample.workload() == Workload.DEPLOYMENT && sample.placement().isEmpty();
-      write("base.yaml", sample.workload().manifest("1", rollsOut ? podSpec().replace("memory", "ephemeral-storage") : podSpec()));
-    } else if (sample.form() == Form.MIXED_FOLDER) {
-      write("values.yaml", sample.pick("replicas: 9", "kind: Deployment", "- hosts: all", "image: {{ image }}", "# empty"));
-      write("dashboard.json", "{\"title\": \"Web\", \"panels\": []}");
-      write("README.md", "# Web");
-    } else if (sample.form() == Form.WARNINGS) {
-      write("service.yaml", "apiVersion: v1\nkind: Service\nmetadata: {name: $NS, namespace: $NS}\nspec: {ports: [{port: 80}], "
-          + sample.pick(Snippets.SERVICES) + "}");
+    switch (sample.form()) {
+      case TWO_FILES -> {
+        boolean rollsOut = sample.workload() == Workload.DEPLOYMENT && sample.placement().isEmpty();
+        write("base.yaml", sample.workload().manifest("1", rollsOut ? podSpec().replace("memory", "ephemeral-storage") : podSpec()));
+      }
+      case MIXED_FOLDER -> {
+        write("values.yaml", sample.pick("replicas: 9", "kind: Deployment", "- hosts: all", "image: {{ image }}", "# empty"));
+        write("dashboard.json", "{\"title\": \"Web\", \"panels\": []}");
+        write("README.md", "# Web");
+      }
+      case WARNINGS -> {
+        write("service.yaml", "apiVersion: v1\nkind: Service\nmetadata: {name: $NS, namespace: $NS}\nspec: {ports: [{port: 80}], "
+            + sample.pick(Snippets.SERVICES) + "}");
+      }
+      default -> {
+      }
     }
   }
 

@@ -125,7 +125,7 @@ public final class DisruptionBudgets implements ResourceEventHandler<PodDisrupti
   public List<Budget> covering(PodInfo pod, Purpose purpose) {
     Map<String, Budget> budgets = byNamespace.isEmpty() ? null : byNamespace.get(pod.namespace());
     if (budgets == null) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Budget> covering = new ArrayList<>(0);
     for (Budget budget : budgets.values()) {

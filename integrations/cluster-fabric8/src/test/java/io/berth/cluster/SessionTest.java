@@ -16,8 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SessionTest {
-  private static final String BINDING = "POST /api/v1/namespaces/default/pods/%s/binding";
-
   private final PlayedApiServer server = new PlayedApiServer();
   private final Fabric8Cluster cluster = Fabric8Cluster.of(server.client());
   private final CompletableFuture<Void> gate = new CompletableFuture<>();
@@ -29,7 +27,8 @@ final class SessionTest {
   }
 
   private CompletionStage<WriteOutcome<Pod>> bind(ClusterSession session, String name) {
-    server.answer(BINDING.formatted(name), request -> gate.thenApply(open -> PlayedApiServer.response(201, "{}")).join());
+    server.answer("POST /api/v1/namespaces/default/pods/%s/binding".formatted(name),
+        request -> gate.thenApply(open -> PlayedApiServer.response(201, "{}")).join());
     return session.bind(ObjectRef.of(ResourceKind.PODS, pod(name).obj()), "n1");
   }
 

@@ -27,7 +27,7 @@ final class AllocationDiagnosis {
   List<String> causes(List<ClaimToAllocate> claims) {
     AllocationOutcome outcome = search.apply(claims);
     if (outcome instanceof Allocated) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> causes = new ArrayList<>();
     claims.forEach(claim -> ofClaim(claim).forEach(cause -> causes.add("claim " + claim.key() + ", " + cause)));

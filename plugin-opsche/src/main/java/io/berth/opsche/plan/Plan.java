@@ -2,7 +2,6 @@ package io.berth.opsche.plan;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.ControllerRef;
-import io.berth.opsche.snapshot.Pods;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -126,7 +125,7 @@ public final class Plan {
     return nodes;
   }
 
-  /** Returns the number of arrivals of controller-managed pods by {@linkplain Pods#workload workload} and node, as new maps. */
+  /** Returns the number of arrivals of controller-managed pods by {@linkplain ControllerRef#keyOf workload} and node, as new maps. */
   public Map<String, Map<String, Integer>> quotas() {
     Map<String, Map<String, Integer>> quotas = new TreeMap<>();
     for (Step step : arrivals()) {

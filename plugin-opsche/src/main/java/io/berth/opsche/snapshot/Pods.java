@@ -56,19 +56,19 @@ public final class Pods {
   /** Returns the reasons, liftable ones included, that keep a pod on its node, except for its being a system pod. */
   public static List<Pin> pins(PodInfo pod) {
     if (pod.terminating()) {
-      return List.of(Pin.TERMINATING);
+      return new ArrayList<>(List.of(Pin.TERMINATING));
     }
     if (isAlwaysProtected(pod)) {
-      return List.of(isNodeAgent(pod) ? Pin.NODE_AGENT : Pin.PROTECTED);
+      return new ArrayList<>(List.of(isNodeAgent(pod) ? Pin.NODE_AGENT : Pin.PROTECTED));
     }
     if (!pod.nodeName().equals(pod.pod().getSpec().getNodeName())) {
-      return List.of(Pin.BINDING);
+      return new ArrayList<>(List.of(Pin.BINDING));
     }
     if (sharesGpu(pod)) {
-      return List.of(Pin.GPU_FRACTION);
+      return new ArrayList<>(List.of(Pin.GPU_FRACTION));
     }
     if (ExtraResources.areIn(pod.pod())) {
-      return List.of(Pin.NODE_RESOURCES);
+      return new ArrayList<>(List.of(Pin.NODE_RESOURCES));
     }
     List<Pin> pins = new ArrayList<>();
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());

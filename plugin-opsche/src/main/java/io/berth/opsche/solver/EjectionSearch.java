@@ -129,7 +129,7 @@ final class EjectionSearch {
     for (int i = 1; i < pool.size(); i++) {
       heaviest = weight(pool.get(i)) > weight(pool.get(heaviest)) ? i : heaviest;
     }
-    return pool.remove(heaviest);
+    return pool.remove(/* index */ heaviest);
   }
 
   private double weight(int pod) {

@@ -201,7 +201,7 @@ public final class FairShare
   @Override
   public List<String> groupPath(PodInfo pod) {
     if (pod.nodeName().isEmpty() && queues.withoutQueue().borrows(pod)) {
-      return List.of(QuotaStanding.UNLABELLED);
+      return new ArrayList<>(List.of(QuotaStanding.UNLABELLED));
     }
     QueuePod counted = pending(pod);
     List<String> path = new ArrayList<>();

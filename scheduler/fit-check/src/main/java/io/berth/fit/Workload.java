@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 record Workload(HasMetadata object, PodTemplateSpec template, int size) {
   /** Returns the workload, unless the object is of another kind or has no template. */
   static Optional<Workload> of(@Nullable HasMetadata object) {
-    if (object instanceof Job job && job.getSpec() != null) {
-      int parallelism = requireNonNullElse(job.getSpec().getParallelism(), 1);
-      return of(job, job.getSpec().getTemplate(), Math.min(parallelism, requireNonNullElse(job.getSpec().getCompletions(), parallelism)));
-    } else if (object instanceof Deployment deployment && deployment.getSpec() != null) {
-      return of(deployment, deployment.getSpec().getTemplate(), deployment.getSpec().getReplicas());
-    } else if (object instanceof ReplicaSet set && set.getSpec() != null) {
-      return of(set, set.getSpec().getTemplate(), set.getSpec().getReplicas());
-    } else if (object instanceof StatefulSet set && set.getSpec() != null) {
-      return of(set, set.getSpec().getTemplate(), set.getSpec().getReplicas());
-    }
-    return Optional.empty();
+    return switch (object) {
+      case Job job when job.getSpec() != null -> {
+        int parallelism = requireNonNullElse(job.getSpec().getParallelism(), 1);
+        yield of(job, job.getSpec().getTemplate(), Math.min(parallelism, requireNonNullElse(job.getSpec().getCompletions(), parallelism)));
+      }
+      case Deployment deployment when deployment.getSpec() != null ->
+          of(deployment, deployment.getSpec().getTemplate(), deployment.getSpec().getReplicas());
+      case ReplicaSet set when set.getSpec() != null -> of(set, set.getSpec().getTemplate(), set.getSpec().getReplicas());
+      case StatefulSet set when set.getSpec() != null -> of(set, set.getSpec().getTemplate(), set.getSpec().getReplicas());
+      case null, default -> Optional.empty();
+    };
   }
 
   private static Optional<Workload> of(HasMetadata object, @Nullable PodTemplateSpec template, @Nullable Integer size) {

@@ -147,11 +147,11 @@ class OperatorWorkloadsTest {
   @Test
   void aJobSetThatLacksOtherRoomIsNotToldOfRacks() throws IOException {
     String withDisk = jobSetOfTheGuide().replace("cpu: \"16\"", "ephemeral-storage: 1Gi");
-    String busy = """
-        {apiVersion: v1, kind: Pod, metadata: {name: on-%s},
-          spec: {nodeName: %1$s, containers: [{name: main, image: app, resources: {requests: {ephemeral-storage: 1Gi}}}]}}""";
 
-    SimulationResult result = cluster(4, "gpu-cluster", busy.formatted("r0-0"), withDisk).run();
+    SimulationResult result = cluster(4, "gpu-cluster", """
+        {apiVersion: v1, kind: Pod, metadata: {name: on-%s},
+          spec: {nodeName: %1$s, containers: [{name: main, image: app, resources: {requests: {ephemeral-storage: 1Gi}}}]}}"""
+        .formatted("r0-0"), withDisk).run();
 
     assertThat(result.pending()).hasSize(4)
         .allSatisfy(pod -> assertThat(pod.message()).contains("Insufficient ephemeral-storage").doesNotContain("too few domains"));

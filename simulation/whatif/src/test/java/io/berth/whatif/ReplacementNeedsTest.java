@@ -15,29 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans for a dump whose pod names a class or claim template that the dump lacks. */
 class ReplacementNeedsTest {
-  private static final String DUMP = """
-      {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: 4, pods: 9}}}
-      ---
-      {apiVersion: v1, kind: Node, metadata: {name: n2}, status: {allocatable: {cpu: 4, pods: 9}}}
-      ---
-      apiVersion: apps/v1
-      kind: ReplicaSet
-      metadata: {name: web, uid: set}
-      spec:
-        selector: {matchLabels: {app: web}}
-        template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: web}], %1$s}}
-      ---
-      apiVersion: v1
-      kind: Pod
-      metadata:
-        name: web-1
-        uid: pod
-        labels: {app: web}
-        ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: set, controller: true}]
-      spec: {nodeName: n1, priority: 0, containers: [{name: c, image: web}], %1$s}
-      status: {phase: Running, resourceClaimStatuses: [%2$s]}
-      """;
-
   @TempDir Path folder;
 
   private PlanResult plan(String yaml) throws IOException {
@@ -52,7 +29,28 @@ class ReplacementNeedsTest {
       """)
   void aMissingKindGivesAWarningAndAMissingObjectKeepsThePod(String need, String claims, String group, String kind, String body)
       throws IOException {
-    String dump = DUMP.formatted(need, claims);
+    String dump = """
+        {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: 4, pods: 9}}}
+        ---
+        {apiVersion: v1, kind: Node, metadata: {name: n2}, status: {allocatable: {cpu: 4, pods: 9}}}
+        ---
+        apiVersion: apps/v1
+        kind: ReplicaSet
+        metadata: {name: web, uid: set}
+        spec:
+          selector: {matchLabels: {app: web}}
+          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: web}], %1$s}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          name: web-1
+          uid: pod
+          labels: {app: web}
+          ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: set, controller: true}]
+        spec: {nodeName: n1, priority: 0, containers: [{name: c, image: web}], %1$s}
+        status: {phase: Running, resourceClaimStatuses: [%2$s]}
+        """.formatted(need, claims);
 
     PlanResult withoutKind = plan(dump);
     PlanResult withAnother =

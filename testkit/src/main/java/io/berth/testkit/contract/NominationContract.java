@@ -12,6 +12,7 @@ import io.berth.testkit.FakeHandle;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -199,7 +200,7 @@ public abstract class NominationContract<P extends NominationExtensions> extends
           .editSpec().withPriority(pod.priority() - 1).endSpec().build();
       attempts.add(new Attempt(bench, PodInfo.of(rival, bench.handle().effectiveRequests())));
       if (!attempts.get(i).scheduleBesideNominatedPods()) {
-        return attempts;
+        return Collections.unmodifiableList(attempts);
       }
     }
     return List.of();

@@ -126,6 +126,7 @@ final class NominationContractTest extends NominationContract<NominationContract
   }
 
   @Test
+  @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
   void findsAHoldThatKeepsNoPodOut() {
     strict = true;
     plugin = () -> new ThreeSeats(true);

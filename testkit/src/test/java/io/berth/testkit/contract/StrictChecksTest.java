@@ -53,6 +53,7 @@ final class StrictChecksTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
     void aCorrectLedgerAlsoPassesWithoutStrictChecks() {
       strict = false;
       addingAPodUndoesItsRemoval();

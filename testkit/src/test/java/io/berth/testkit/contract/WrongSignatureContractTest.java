@@ -57,6 +57,7 @@ final class WrongSignatureContractTest {
     return List.of(namespace("shop", "frozen", Boolean.toString(random.nextBoolean())));
   }
 
+  @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
   private static void checkFilter(boolean correct) {
     new FilterContract<Frozen>() {
       @Override
@@ -71,6 +72,7 @@ final class WrongSignatureContractTest {
     }.whereItsSignaturesAreEqualSoAreItsAnswers();
   }
 
+  @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
   private static void checkScore(boolean correct) {
     new ScoreContract<Frozen>() {
       @Override

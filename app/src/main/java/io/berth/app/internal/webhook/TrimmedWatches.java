@@ -126,6 +126,7 @@ final class TrimmedWatches implements ClusterEvents {
   }
 
   /** Thousands of sidecars with a resource of their own would otherwise stall the watch for seconds, while reviews see old figures. */
+  @SuppressWarnings("MixedMutabilityReturnType") // a wrapper or an empty map of its own would stay in memory for each container
   private static Map<String, Quantity> resizable(@Nullable Map<String, Quantity> amounts) {
     if (amounts == null) {
       return Map.of();

@@ -45,8 +45,8 @@ class ClaimedCpusScenarioTest {
   }
 
   private String patching(String pod, int cpus) throws IOException {
-    String step = "[{at: 30s, patch: pod/%s, with: {spec: {containers: [{name: c, resources: {requests: {cpu: %d}}}]}}}]";
-    return "--script=" + Files.writeString(folder.resolve("script.yaml"), step.formatted(pod, cpus));
+    return "--script=" + Files.writeString(folder.resolve("script.yaml"),
+        "[{at: 30s, patch: pod/%s, with: {spec: {containers: [{name: c, resources: {requests: {cpu: %d}}}]}}}]".formatted(pod, cpus));
   }
 
   @Test

@@ -59,20 +59,6 @@ final class CrowdedCluster {
           spec: {%s}
       """;
 
-  private static final String GANG = """
-      apiVersion: batch/v1
-      kind: Job
-      metadata: {name: NAME, labels: {kai.scheduler/queue: QUEUE}, annotations: {kai.scheduler/batch-min-member: "%1$d"}}
-      spec: {parallelism: %1$d, completions: %1$d, template: {spec: {restartPolicy: Never, %2$s}}}
-      """;
-
-  private static final String BUDGET = """
-      apiVersion: policy/v1
-      kind: PodDisruptionBudget
-      metadata: {name: NAME}
-      spec: {maxUnavailable: %d, selector: {matchLabels: {app: NAME}}}
-      """;
-
   private static final String QUEUE = """
       apiVersion: scheduling.run.ai/v2
       kind: Queue
@@ -140,12 +126,22 @@ final class CrowdedCluster {
     int replicas = random.nextInt(2, 8);
     String spec = podSpec(number);
     if (draws(Trait.GANGS)) {
-      add(name, GANG.formatted(replicas, spec));
+      add(name, """
+          apiVersion: batch/v1
+          kind: Job
+          metadata: {name: NAME, labels: {kai.scheduler/queue: QUEUE}, annotations: {kai.scheduler/batch-min-member: "%1$d"}}
+          spec: {parallelism: %1$d, completions: %1$d, template: {spec: {restartPolicy: Never, %2$s}}}
+          """.formatted(replicas, spec));
       return;
     }
     add(name, WORKLOAD.formatted(draws(Trait.STATEFUL_SET) ? "StatefulSet" : "Deployment", "replicas: " + replicas, spec));
     if (draws(Trait.BUDGETS)) {
-      add(name, BUDGET.formatted(random.nextInt(5) == 0 ? 0 : 1));
+      add(name, """
+          apiVersion: policy/v1
+          kind: PodDisruptionBudget
+          metadata: {name: NAME}
+          spec: {maxUnavailable: %d, selector: {matchLabels: {app: NAME}}}
+          """.formatted(random.nextInt(5) == 0 ? 0 : 1));
     }
   }
 

@@ -24,7 +24,7 @@ final class DeviceTimeoutScenarioTest {
 
   @TempDir private Path folder;
 
-  private enum Remedy {
+  enum Remedy {
     PREEMPTION, GANG_PREEMPTION, QUEUE_PREEMPTION, QUEUE_GANG_PREEMPTION, RECLAIM, GANG_RECLAIM;
 
     boolean isGang() {

@@ -51,9 +51,10 @@ class FinalStateTest {
       machines.forEach(each -> sample.node(each.name, each.zone, each.cpu, each.starting ? STARTUP_TAINT : ""));
       for (Replica each : replicas) {
         String spec = "tolerations: [" + each.toleration + "]";
-        String owner = "ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: %s, uid: %1$s, controller: true}]";
         sample.workload("ReplicaSet", each.name, "replicas: 1", each.cpu, spec)
-            .pod(each.name + "-0", each.cpu, owner.formatted(each.name), spec + ", nodeName: '" + each.node + "'");
+            .pod(each.name + "-0", each.cpu,
+                "ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: %s, uid: %1$s, controller: true}]".formatted(each.name),
+                spec + ", nodeName: '" + each.node + "'");
       }
       return sample;
     }

@@ -128,13 +128,13 @@ class GangCasesTest {
   @Tag("slow")
   @Test
   void thousandsOfSmallMembersLeaveAWholeNodeToTheLastOne() {
-    String node = "{apiVersion: v1, kind: Node, metadata: {name: n%d}, status: {allocatable: {cpu: '100', pods: '110'}}}";
     String pod = """
         {apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {scheduling.x-k8s.io/pod-group: g}},
           spec: {containers: [{name: main, image: app, resources: {requests: {cpu: '%d'}}}]}}""";
     List<String> objects = new ArrayList<>(List.of(pod.formatted("whole-node", 100),
         "{apiVersion: scheduling.x-k8s.io/v1alpha1, kind: PodGroup, metadata: {name: g}, spec: {minMember: 4901}}"));
-    IntStream.range(0, 50).forEach(i -> objects.add(node.formatted(i)));
+    IntStream.range(0, 50).forEach(i -> objects.add(
+        "{apiVersion: v1, kind: Node, metadata: {name: n%d}, status: {allocatable: {cpu: '100', pods: '110'}}}".formatted(i)));
     IntStream.range(0, 4900).forEach(i -> objects.add(pod.formatted("small-" + i, 1)));
 
     Ran ran = Ran.withStdin("---\n" + String.join("\n---\n", objects), "simulate", "-", "--config",

@@ -279,8 +279,10 @@ final class GangCommandsTest {
         {apiVersion: v1, kind: Pod, metadata: {name: %s, annotations: {pod-group-name: g}},
          spec: {schedulerName: kai-scheduler, containers: [{name: c, image: i}]}}
         """;
-    String group = "{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: q, minMember: %d}}\n";
-    return node("n1", "a", 8) + QUEUE + "\n---\n" + group.formatted(minimum) + pod.formatted("a") + pod.formatted("b");
+    return node("n1", "a", 8) + QUEUE + "\n---\n"
+        + "{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: q, minMember: %d}}\n"
+            .formatted(minimum)
+        + pod.formatted("a") + pod.formatted("b");
   }
 
   private static String gangLine(String input, String explained) {

@@ -133,13 +133,17 @@ class LongQueuePropertyTest {
   /** The checking mode fails if the table counts both the GPUs of the preemptor j4 and those of its victim. */
   @Test
   void aJobPreemptsBesideThePreemptorOfAnotherQueue() throws IOException {
-    assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 182));
+    assertPreemptsBesideAnotherPreemptor();
   }
 
   @Test
   void aJobPreemptsBesideAPreemptorWhoseVictimHasAnExtendedResource() throws IOException {
     withDevices = GpuStory::withExtendedResource;
-    aJobPreemptsBesideThePreemptorOfAnotherQueue();
+    assertPreemptsBesideAnotherPreemptor();
+  }
+
+  private void assertPreemptsBesideAnotherPreemptor() throws IOException {
+    assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 182));
   }
 
   /** The turn of j3 is tried for a time at which the winner j4 has ended. The checking mode fails if a table still counts its GPU then. */

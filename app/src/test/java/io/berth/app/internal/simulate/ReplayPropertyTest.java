@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Records random runs with each feature, and replays them. {@code -Dreplay.runs=N} sets the number of seeds. */
 class ReplayPropertyTest {
 
-  private enum Theme {
+  enum Theme {
     QUEUES("QueueCapacity FairShare"),
     GANGS("QueueCapacity KaiPodGroups StaleGangEviction"),
     BACKFILL("Backfill"),

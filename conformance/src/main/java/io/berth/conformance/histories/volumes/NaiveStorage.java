@@ -115,7 +115,7 @@ final class NaiveStorage {
       }
     }
     Set<PersistentVolume> taken = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (PersistentVolumeClaim claim : claimsOf(pod).stream().sorted(Comparator.comparing(NaiveStorage::request)).toList()) {
+    for (PersistentVolumeClaim claim : claimsOf(pod).stream().sorted(Comparator.comparingLong(NaiveStorage::request)).toList()) {
       PersistentVolume volume = volumeOf(claim);
       if (isBound(claim) ? volume == null || !reaches(node, volume) : !canBind(claim, node, taken)) {
         return "claim " + key(claim) + " has no volume that the node reaches";
@@ -135,7 +135,7 @@ final class NaiveStorage {
       case FENCED -> FIRST_ZONE.equals(labels.get(ZONE));
       case THIN -> hasCapacity(node, List.of(claim));
       case LOCAL -> candidates(claim).filter(volume -> reaches(node, volume) && !taken.contains(volume))
-          .min(Comparator.comparing(NaiveStorage::size)).map(taken::add).orElse(false);
+          .min(Comparator.comparingLong(NaiveStorage::size)).map(taken::add).orElse(false);
       default -> false;
     };
   }

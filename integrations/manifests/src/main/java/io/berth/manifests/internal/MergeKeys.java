@@ -24,6 +24,7 @@ final class MergeKeys implements Tokens {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // asks which of the two streams is being read
   public Token next() {
     Token token = current.next();
     if (token == Token.END && current != source) {

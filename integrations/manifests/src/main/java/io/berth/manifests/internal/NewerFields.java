@@ -31,15 +31,13 @@ public final class NewerFields {
 
   /** Returns the model object's own map of such fields; an immutable empty one if its type has none. */
   public static Map<String, Object> of(Object bean) {
-    if (bean instanceof PodSpec spec) {
-      return spec.getAdditionalProperties();
-    } else if (bean instanceof PodStatus status) {
-      return status.getAdditionalProperties();
-    } else if (bean instanceof Container container) {
-      return container.getAdditionalProperties();
-    } else if (bean instanceof SecurityContext context) {
-      return context.getAdditionalProperties();
-    }
-    return bean instanceof SeccompProfile profile ? profile.getAdditionalProperties() : Map.of();
+    return switch (bean) {
+      case PodSpec spec -> spec.getAdditionalProperties();
+      case PodStatus status -> status.getAdditionalProperties();
+      case Container container -> container.getAdditionalProperties();
+      case SecurityContext context -> context.getAdditionalProperties();
+      case SeccompProfile profile -> profile.getAdditionalProperties();
+      case null, default -> Map.of();
+    };
   }
 }

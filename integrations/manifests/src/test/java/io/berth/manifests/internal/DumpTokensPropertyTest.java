@@ -50,7 +50,7 @@ class DumpTokensPropertyTest {
       }
       return all;
     } catch (MalformedException e) {
-      return List.of(e.line() + " " + e.getMessage());
+      return new ArrayList<>(List.of(e.line() + " " + e.getMessage()));
     }
   }
 

@@ -42,7 +42,7 @@ public class YamlFuzzTest {
       }
       return all;
     } catch (MalformedException e) {
-      return List.of("refused");
+      return new ArrayList<>(List.of("refused"));
     }
   }
 }

@@ -127,7 +127,7 @@ final class DeviceGpu implements Gpu {
         options.add(new Option(i, shareable ? share(layout.parts().get(i), amounts) : null));
       }
     }
-    return options;
+    return Collections.unmodifiableList(options);
   }
 
   private Amounts share(Part part, List<ExactQuantity> amounts) {

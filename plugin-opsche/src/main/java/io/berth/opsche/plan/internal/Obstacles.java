@@ -19,6 +19,7 @@ import io.berth.services.internal.room.ComingRoom;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,7 +124,7 @@ public final class Obstacles {
       reasons.add("emptying it would bring the number of moves to " + allVictims.size() + ", and the limit is " + maxMoves);
     }
     if (!reasons.isEmpty()) {
-      return reasons;
+      return Collections.unmodifiableList(reasons);
     }
     if (goal.savingOf(node) == 0) {
       return List.of("removing it saves nothing");
@@ -142,7 +143,7 @@ public final class Obstacles {
     if (reasons.isEmpty()) {
       reasons.addAll(shortages(staying, others));
     }
-    return reasons.isEmpty() ? List.of(whyNotTogether(trial, node, staying, others)) : reasons;
+    return reasons.isEmpty() ? List.of(whyNotTogether(trial, node, staying, others)) : Collections.unmodifiableList(reasons);
   }
 
   /** Returns a sentence for each resource of which the pods need more than is free on all other nodes that they may use. */
@@ -166,7 +167,7 @@ public final class Obstacles {
         sentences.add("the other nodes lack " + lacking + ": " + percent + " % of what its pods request is free where they may run");
       }
     }
-    return sentences;
+    return Collections.unmodifiableList(sentences);
   }
 
   private Resources usedAfterPlan(SnapshotNode node) {

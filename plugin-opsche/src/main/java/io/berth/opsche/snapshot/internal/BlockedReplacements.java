@@ -9,6 +9,7 @@ import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomLimits;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,6 +51,6 @@ final class BlockedReplacements {
         pins.put(pod.uid(), Pin.ofBlockedReplacement(status));
       }
     }
-    return pins;
+    return Collections.unmodifiableMap(pins);
   }
 }

@@ -39,16 +39,17 @@ public final class PlainObjects {
   public PlainObjects(Collection<? extends HasMetadata> objects) {
     for (HasMetadata object : objects) {
       String name = object.getMetadata().getName();
-      if (object instanceof Node node) {
-        requireNew("node " + name);
-        nodes.put(name, NodeInfo.of(node));
-      } else if (object instanceof Pod pod) {
-        add(pod);
-      } else if (object instanceof Namespace) {
-        requireNew("namespace " + name);
-        namespaceLabels.put(name, object.getMetadata().getLabels());
-      } else {
-        throw new IllegalArgumentException(object.getKind() + " " + name + " is not a node, a pod or a namespace" + USE_WHAT_IF);
+      switch (object) {
+        case Node node -> {
+          requireNew("node " + name);
+          nodes.put(name, NodeInfo.of(node));
+        }
+        case Pod pod -> add(pod);
+        case Namespace _ -> {
+          requireNew("namespace " + name);
+          namespaceLabels.put(name, object.getMetadata().getLabels());
+        }
+        default -> throw new IllegalArgumentException(object.getKind() + " " + name + " is not a node, a pod or a namespace" + USE_WHAT_IF);
       }
     }
     for (PodInfo pod : running()) {

@@ -19,6 +19,7 @@ import io.berth.services.internal.room.PodControllers.Replica;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -406,7 +407,7 @@ public final class Vacancies {
         parts.put(new Scope(queue.name(), service, vacancy.group()), usage);
       }
     }
-    return parts;
+    return Collections.unmodifiableMap(parts);
   }
 
   /** Returns whether the pod replaces a replica whose quota is held for it, and whose node it cannot use. */

@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -279,7 +280,7 @@ final class SoonestRoom {
         .forEach((node, pods) -> needed
             .addAll(VictimPrefixSearch.spareEach(beyondBounds(pods), pods,
                 fewer -> confirmIn(queues.nodeView(), requireNonNull(members.get(node)), fewer) != null)));
-    return needed;
+    return Collections.unmodifiableList(needed);
   }
 
   /** Returns the verdict on a room, once these further pods have ended. */

@@ -23,6 +23,7 @@ import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -150,7 +151,7 @@ final class VacancyMatcher {
       services.remove(name);
       sizes.forget(name);
     }
-    return changed;
+    return Collections.unmodifiableSet(changed);
   }
 
   /** As {@link #update}, but reads all pods and places of the service again. */

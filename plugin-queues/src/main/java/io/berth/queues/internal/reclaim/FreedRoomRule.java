@@ -34,6 +34,7 @@ import io.berth.services.internal.room.TrialView.Assumption;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -235,7 +236,7 @@ final class FreedRoomRule implements WakeUpRule {
         yielding.add(other);
       }
     }
-    return yielding;
+    return Collections.unmodifiableList(yielding);
   }
 
   private boolean lacksGpus(double needed, NodeInfo node, List<PodInfo> gone) {

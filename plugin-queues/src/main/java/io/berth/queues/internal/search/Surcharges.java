@@ -8,6 +8,7 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -61,7 +62,7 @@ final class Surcharges {
       }
     }
     steps.spend(byNode.size());
-    return byNode;
+    return Collections.unmodifiableMap(byNode);
   }
 
   /** Returns the surcharges that occur, in descending order, without the highest. */

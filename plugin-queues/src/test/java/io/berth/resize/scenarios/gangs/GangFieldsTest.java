@@ -58,7 +58,7 @@ class GangFieldsTest {
       "markUnschedulable", false, "schedulingBackoff", 1, "networkTopology", Map.of("mode", "soft"));
 
   @SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable
-  private enum Format {
+  enum Format {
     KUBERNETES("Kubernetes", PodGroup.class,
         Stream.of(PodGroupSpec.class, CompositePodGroupSpec.class).flatMap(spec -> Stream.of(spec.getDeclaredFields()))
             .map(field -> field.getName()).filter(name -> !name.equals("additionalProperties")).toArray(String[]::new)),

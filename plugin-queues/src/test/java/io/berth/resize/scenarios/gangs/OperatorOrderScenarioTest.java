@@ -50,7 +50,7 @@ class OperatorOrderScenarioTest {
   private static final String VOLCANO_GROUP = "scheduling.k8s.io/group-name";
   private static final Duration MOMENT = Duration.ofSeconds(2);
 
-  private enum Format {
+  enum Format {
     VOLCANO,
     SCHEDULER_PLUGINS;
 

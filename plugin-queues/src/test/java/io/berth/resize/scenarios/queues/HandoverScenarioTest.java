@@ -177,7 +177,7 @@ final class HandoverScenarioTest {
     assertThat(closed).isCompleted();
   }
 
-  private enum Moment { BEFORE_THE_WRITE, BEFORE_THE_REPLACEMENT, AFTER_THE_REPLACEMENT }
+  enum Moment { BEFORE_THE_WRITE, BEFORE_THE_REPLACEMENT, AFTER_THE_REPLACEMENT }
 
   @Tag("slow")
   @ParameterizedTest

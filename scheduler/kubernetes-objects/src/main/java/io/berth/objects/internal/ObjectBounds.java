@@ -71,6 +71,7 @@ public final class ObjectBounds {
   private ObjectBounds() {}
 
   /** Returns the object if it is within all bounds, or else a marked copy that is. Takes linear time, and changes nothing. */
+  @SuppressWarnings("ReferenceEquality") // only what is beyond a bound is copied
   public static <T extends HasMetadata> T apply(T object) {
     String refusal = object instanceof Pod pod ? PodSizeLimits.excessOf(pod) : null;
     T bounded = boundValues(refusal == null ? object : withoutLargeParts(object));
@@ -85,6 +86,7 @@ public final class ObjectBounds {
   }
 
   /** Returns whether a quantity or a number of seconds is beyond its bound, so that the object must not be hashed or compared. */
+  @SuppressWarnings("ReferenceEquality") // only what is beyond a bound is copied
   public static <T extends HasMetadata> boolean hasExtremeValue(T object) {
     return boundValues(object) != object;
   }
@@ -172,6 +174,7 @@ public final class ObjectBounds {
   }
 
   /** Returns the value itself if nothing in it changes, and otherwise copies only the path to each change. */
+  @SuppressWarnings("ReferenceEquality") // only what is beyond a bound is copied
   private static Object bound(Object value, UnaryOperator<Quantity> rule) {
     if (value instanceof Quantity quantity) {
       return rule.apply(quantity);
@@ -194,6 +197,7 @@ public final class ObjectBounds {
     return result;
   }
 
+  @SuppressWarnings("ReferenceEquality") // only what is beyond a bound is copied
   private static Object boundList(List<?> list, UnaryOperator<Quantity> rule) {
     List<Object> copy = null;
     int index = 0;
@@ -208,6 +212,7 @@ public final class ObjectBounds {
     return copy == null ? list : copy;
   }
 
+  @SuppressWarnings("ReferenceEquality") // only what is beyond a bound is copied
   private static Object boundMap(Map<?, ?> map, UnaryOperator<Quantity> rule) {
     Map<Object, Object> copy = null;
     for (Map.Entry<?, ?> entry : map.entrySet()) {
@@ -249,6 +254,7 @@ public final class ObjectBounds {
   }
 
   /** A three-way merge. It never compares a stored value, which would expand it. */
+  @SuppressWarnings("ReferenceEquality") // equals would expand the stored value
   private static @Nullable Object merge(@Nullable Object changed, @Nullable Object bounded, @Nullable Object stored) {
     if (bounded == stored) {
       return changed;

@@ -3,6 +3,7 @@ package io.berth.simulator.controllers;
 import io.berth.objects.internal.AnnotationKeys;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,9 +53,9 @@ final class Scaling {
     if (current != null && isSaturated(current, replicas)) {
       Map<ReplicaSet, Integer> sizes = new LinkedHashMap<>();
       active.forEach(set -> sizes.put(set, set.equals(current) ? replicas : 0));
-      return sizes;
+      return Collections.unmodifiableMap(sizes);
     }
-    return proportional(active, allowed(deployment));
+    return Collections.unmodifiableMap(proportional(active, allowed(deployment)));
   }
 
   private static boolean isSaturated(ReplicaSet set, int replicas) {

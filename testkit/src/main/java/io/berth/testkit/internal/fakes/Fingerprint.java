@@ -87,24 +87,28 @@ final class Fingerprint {
       return 0;
     }
     long hash = 1;
-    if (value instanceof String text) {
-      return mix(hash, text.hashCode());
-    } else if (value instanceof Collection<?> elements) {
-      for (Object element : elements) {
-        hash = mix(hash, hash(element, depth + 1));
+    return switch (value) {
+      case String text -> mix(hash, text.hashCode());
+      case Collection<?> elements -> {
+        for (Object element : elements) {
+          hash = mix(hash, hash(element, depth + 1));
+        }
+        yield hash;
       }
-    } else if (value instanceof Map<?, ?> map) {
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        hash += mix(hash(entry.getKey(), depth + 1), hash(entry.getValue(), depth + 1));
+      case Map<?, ?> map -> {
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          hash += mix(hash(entry.getKey(), depth + 1), hash(entry.getValue(), depth + 1));
+        }
+        yield hash;
       }
-    } else {
-      List<Field> members = FIELDS.get(value.getClass());
-      for (Field field : members) {
-        hash = mix(hash, hash(read(field, value), depth + 1));
+      default -> {
+        List<Field> members = FIELDS.get(value.getClass());
+        for (Field field : members) {
+          hash = mix(hash, hash(read(field, value), depth + 1));
+        }
+        yield members.isEmpty() ? mix(hash, value.hashCode()) : hash;
       }
-      return members.isEmpty() ? mix(hash, value.hashCode()) : hash;
-    }
-    return hash;
+    };
   }
 
   private static long mix(long hash, long next) {

@@ -106,6 +106,7 @@ final class Sessions implements AutoCloseable {
     return new Session(credentials, authorities, VertxTransport.open(tls, requireNonNullElse(cluster.getTlsServerName(), ""), proxy));
   }
 
+  @SuppressWarnings("ReferenceEquality") // a renewed session may share the transport
   private synchronized Session install(@Nullable Session renewed) {
     renewal = null;
     loadedAt = clock.instant();

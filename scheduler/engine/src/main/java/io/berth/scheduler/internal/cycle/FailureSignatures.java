@@ -13,6 +13,7 @@ import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.services.internal.base.FailureSigner;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,7 +111,7 @@ final class FailureSignatures {
     }
     var whole = new Signature(parts, parts.hashCode());
     byUid.replaceAll((uid, ofRejectors) -> List.of(whole, ofRejectors));
-    return byUid;
+    return Collections.unmodifiableMap(byUid);
   }
 
   private @Nullable Object ofRejectors(ProfileRunner profile, CycleState state, PodInfo pod, Rejection by) {

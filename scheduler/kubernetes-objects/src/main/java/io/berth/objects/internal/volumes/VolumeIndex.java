@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ public final class VolumeIndex {
       }
       Metadata.list(in.getValues()).forEach(value -> labels.add(Map.entry(in.getKey(), Metadata.text(value))));
     }
-    return labels;
+    return Collections.unmodifiableList(labels);
   }
 
   /** Returns the volume that names the claim and is large enough for it. */

@@ -101,6 +101,7 @@ public final class AssumeCache<T> {
   }
 
   /** Discards this draft; returns false if it is not the newest version any more. */
+  @SuppressWarnings("ReferenceEquality") // an equal object is not this draft
   public boolean restore(T draft) {
     ObjectMeta meta = metadata.apply(draft);
     Entry<T> known = entry(meta);

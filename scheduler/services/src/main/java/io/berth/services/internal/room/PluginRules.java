@@ -75,7 +75,9 @@ final class PluginRules implements VictimRules {
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin, horizon),
           failure -> (pod, victim, node) -> failed(failure));
-      if (victims != VictimEligibility.ALL) {
+      @SuppressWarnings("ReferenceEquality") // ALL is a sentinel
+      boolean restricts = victims != VictimEligibility.ALL;
+      if (restricts) {
         rules.add(new Rule(plugin, victims));
       }
     }

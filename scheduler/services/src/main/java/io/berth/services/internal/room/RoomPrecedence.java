@@ -8,6 +8,7 @@ import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -122,7 +123,7 @@ public final class RoomPrecedence {
         applying.add(slot);
       }
     }
-    return applying;
+    return Collections.unmodifiableList(applying);
   }
 
   private boolean waitsBeside(OpenReservation.Slot slot, PodInfo pod) {
@@ -211,7 +212,7 @@ public final class RoomPrecedence {
       held.shortcutCheck().expectSame("the holds against pod " + pod.key(), against,
           () -> held.jobs().stream().filter(job -> isAgainst(job, pod)).toList());
     }
-    return against;
+    return Collections.unmodifiableList(against);
   }
 
   /** Returns whether there are any {@link #jobsAgainst} the pod. */

@@ -6,12 +6,12 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.Charsets;
 import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,8 @@ final class CsvText extends Reader {
   CsvText(InputStream stream, long maxLines) throws IOException {
     this.maxLines = maxLines;
     var in = BOMInputStream.builder().setInputStream(stream).setByteOrderMarks(ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE).get();
-    raw = new BufferedReader(new InputStreamReader(in, Charsets.toCharset(in.getBOMCharsetName(), StandardCharsets.UTF_8)));
+    String marked = in.getBOMCharsetName();
+    raw = new BufferedReader(new InputStreamReader(in, marked == null ? StandardCharsets.UTF_8 : Charset.forName(marked)));
   }
 
   /** Returns whether the text had bytes that are not valid in its encoding. */

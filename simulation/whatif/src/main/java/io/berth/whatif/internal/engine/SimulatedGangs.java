@@ -27,6 +27,7 @@ import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSchedulingGroup;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -144,7 +145,7 @@ public final class SimulatedGangs implements SimulationFeature {
     Map<String, String> reasons = new HashMap<>();
     firsts.forEach((group, pod) -> assembly.scheduler().explain(Workloads.key(pod)).stream().flatMap(found -> found.preFilter().stream())
         .filter(verdict -> plugins.contains(verdict.plugin())).forEach(verdict -> reasons.put(group, verdict.status().message())));
-    return reasons;
+    return Collections.unmodifiableMap(reasons);
   }
 
   /** Returns the line for {@code --explain}, or nothing for a pod without a group. */

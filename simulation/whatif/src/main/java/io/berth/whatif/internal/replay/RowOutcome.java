@@ -7,6 +7,7 @@ import io.berth.whatif.internal.timeline.TimeText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,6 @@ final class RowOutcome {
       lines.add(
           (isFinished() ? "  ended at " + dates.text(lastEnd) : "  unfinished") + ", with " + Plurals.count(evictions, "eviction"));
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 }

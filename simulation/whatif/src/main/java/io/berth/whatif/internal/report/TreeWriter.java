@@ -73,22 +73,21 @@ public final class TreeWriter {
   }
 
   private static void write(@Nullable Object value, JsonGenerator out) {
-    if (value instanceof Map<?, ?> map) {
-      out.writeStartObject();
-      map.forEach((key, item) -> write(item, out.writeName(String.valueOf(key))));
-      out.writeEndObject();
-    } else if (value instanceof List<?> list) {
-      out.writeStartArray();
-      list.forEach(item -> write(item, out));
-      out.writeEndArray();
-    } else if (value instanceof String text) {
-      out.writeString(text);
-    } else if (value instanceof Boolean truth) {
-      out.writeBoolean(truth);
-    } else if (value == null) {
-      out.writeNull();
-    } else {
-      out.writeNumber(value.toString());
+    switch (value) {
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        map.forEach((key, item) -> write(item, out.writeName(String.valueOf(key))));
+        out.writeEndObject();
+      }
+      case List<?> list -> {
+        out.writeStartArray();
+        list.forEach(item -> write(item, out));
+        out.writeEndArray();
+      }
+      case String text -> out.writeString(text);
+      case Boolean truth -> out.writeBoolean(truth);
+      case null -> out.writeNull();
+      default -> out.writeNumber(value.toString());
     }
   }
 

@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +70,7 @@ public final class ResizeValidation {
     if (errors.isEmpty()) {
       cluster.resizeRefusal(old, proposed).ifPresent(errors::add);
     }
-    return errors;
+    return Collections.unmodifiableList(errors);
   }
 
   /** Returns why the kubelet will defer a valid resize, or the empty string. Visits all pods. */

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class ResizeNotes {
     if ((!actual(before).isEmpty() && !actual(before).equals(actual(after))) || isResizedAsAWhole(before, after)) {
       notes.add(Note.of(TOPIC, "resized", pod.key() + " is resized on " + pod.nodeName()).about(pod.key()).tone(Tone.GOOD));
     }
-    return notes;
+    return Collections.unmodifiableList(notes);
   }
 
   private static Note pendingNote(PodInfo pod, PodCondition condition) {

@@ -116,16 +116,17 @@ public final class Fields {
   }
 
   private static Object branch(Object value) {
-    if (value instanceof List<?> list) {
-      return list.stream().map(Fields::branch).toList();
-    } else if (value instanceof Map<?, ?> map) {
-      Map<Object, Object> tree = new LinkedHashMap<>();
-      map.forEach((key, inner) -> tree.put(key, inner == null ? "" : branch(inner)));
-      return tree;
-    } else if (value instanceof AnyType any) {
-      return any.getValue();
-    }
-    return value instanceof KubernetesResource && !(value instanceof Quantity) ? fieldsOf(value) : value;
+    return switch (value) {
+      case List<?> list -> list.stream().map(Fields::branch).toList();
+      case Map<?, ?> map -> {
+        Map<Object, Object> tree = new LinkedHashMap<>();
+        map.forEach((key, inner) -> tree.put(key, inner == null ? "" : branch(inner)));
+        yield tree;
+      }
+      case AnyType any -> any.getValue();
+      case KubernetesResource _ when !(value instanceof Quantity) -> fieldsOf(value);
+      case null, default -> value;
+    };
   }
 
   static boolean isEmpty(@Nullable Object value) {
