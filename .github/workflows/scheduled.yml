@@ -24,6 +24,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: ./mvnw -B -v | sed -n 's|^Maven home:.\(.*\)|\1/bin|p' >> "$GITHUB_PATH" # the runner's own Maven may be older
       - run: rm -rf ~/.m2/repository/io/berth # the cache may hold what another job has installed
       - uses: actions/setup-go@v7
         with:

@@ -15,7 +15,7 @@
   </licenses>
   <properties>
     <antlr.version>4.13.2</antlr.version>
-    <!-- Later versions need protobuf 4.36, and Quarkus 4.0 has 4.35. -->
+    <!-- Later versions would not run with the protobuf 4.35 that Quarkus 4.0 imposes. -->
     <cel.version>0.14.0</cel.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>

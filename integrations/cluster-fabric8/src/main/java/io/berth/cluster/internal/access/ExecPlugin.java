@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.fabric8.kubernetes.api.model.ExecEnvVar;
 import io.fabric8.kubernetes.api.model.NamedExtension;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -77,12 +78,12 @@ final class ExecPlugin implements CredentialSource {
   }
 
   /** As in client-go, only standard input counts. Java has no console once standard output is redirected, so a shell is asked. */
-  @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs Java 22.
   private static boolean hasTerminal() {
     try {
       return new ProcessBuilder("/bin/sh", "-c", "test -t 0").redirectInput(Redirect.INHERIT).start().onExit().join().exitValue() == 0;
     } catch (IOException noShell) {
-      return System.console() != null;
+      Console console = System.console();
+      return console != null && console.isTerminal();
     }
   }
 
