@@ -62,7 +62,9 @@ record Build(Path root, List<String> classPath) {
   /** Prepares a process for a main class. */
   ProcessBuilder java(String mainClass, List<String> arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
+    List<String> command =
+        new ArrayList<>(
+            List.of(java, "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp", joinedClassPath(), mainClass));
     command.addAll(arguments);
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
   }
