@@ -52,6 +52,16 @@ class JobLogCommandTest {
   }
 
   @Test
+  void theExampleWithoutReclaimsLosesNoWorkAndLetsServingWaitForHours() {
+    Ran ran = Ran.berth("simulate", CLUSTER + "nodes.yaml", CLUSTER + "queues.yaml", "--config", "../examples/config/no-reclaim.yaml",
+        "--job-log", "../examples/logs/two-teams.csv", "-ojson");
+
+    assertThat(json(ran, "/queueJobs/total/finished").asInt()).isEqualTo(8);
+    assertThat(json(ran, "/queueJobs/total/evictions").asInt()).isZero();
+    assertThat(json(ran, "/queueJobs/queues/serving/waitSeconds/mean").asInt()).isGreaterThan(2 * 3600);
+  }
+
+  @Test
   void aJobThatCanNeverRunFailsTheGateOnceItIsDue() {
     Ran tooLarge = play(HEADER + "1h,research,99,60", "--fail-on=pending", "-ojson");
 
