@@ -1,4 +1,4 @@
-package io.berth.framework.usage;
+package io.berth.services.internal.counted;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
@@ -11,9 +11,9 @@ import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.Charge;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * pods, because the scheduler counts those only on their own nodes. If every pool has enough, Filter is skipped. Otherwise it rejects each
  * node, until a dry run of preemption has removed enough pods.
  */
-final class ClusterCount extends CountedResource implements PreFilterExtensions, NominationExtensions, ResourceCounter {
+final class ClusterCount extends Count implements PreFilterExtensions, NominationExtensions {
   private final ToLongFunction<String> capacity;
   private final StateKey.Immutable<DryRun> dryRunKey;
   private final Map<String, Long> allocated = new HashMap<>();
@@ -66,11 +66,6 @@ final class ClusterCount extends CountedResource implements PreFilterExtensions,
     if (charge != null && charge.allocated()) {
       charge.key().forEach((pool, amount) -> allocated.merge(pool, sign * amount, (sum, more) -> sum + more == 0 ? null : sum + more));
     }
-  }
-
-  @Override
-  public Object needOf(PodInfo pod) {
-    return needs.counted(pod);
   }
 
   @Override

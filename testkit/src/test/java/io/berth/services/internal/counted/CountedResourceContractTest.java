@@ -1,10 +1,11 @@
-package io.berth.framework.usage;
+package io.berth.services.internal.counted;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.CountedResource;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.contract.EnqueueContract;

@@ -1,4 +1,4 @@
-package io.berth.framework.usage;
+package io.berth.services.internal.counted;
 
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.berth.framework.usage;
+package io.berth.services.internal.counted;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
@@ -11,7 +11,6 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
-import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A counted resource of each node. Filter adds up the pods of the node that it is given. The scheduler shows it victims as gone, and
  * nominated pods and held room as present, so this class needs no records of them.
  */
-final class NodeCount extends CountedResource implements ResourceCounter {
+final class NodeCount extends Count {
   private final ToLongFunction<NodeInfo> capacity;
   private final NodeChanges nodeChanges;
   private final StateKey.Immutable<Long> needKey;
@@ -39,11 +38,6 @@ final class NodeCount extends CountedResource implements ResourceCounter {
     this.needKey = StateKey.ofImmutable(name);
     this.full = Status.unschedulable(insufficient(ONLY_POOL));
     this.tooSmall = Status.unresolvable(insufficient(ONLY_POOL));
-  }
-
-  @Override
-  public Object needOf(PodInfo pod) {
-    return needs.counted(pod);
   }
 
   @Override

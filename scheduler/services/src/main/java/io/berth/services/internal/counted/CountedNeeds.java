@@ -1,9 +1,12 @@
-package io.berth.framework.usage;
+package io.berth.services.internal.counted;
 
 import io.berth.framework.Handle;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.CountedResource;
+import io.berth.framework.usage.Usage;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
