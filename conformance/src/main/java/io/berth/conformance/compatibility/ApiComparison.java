@@ -66,7 +66,9 @@ final class ApiComparison {
       return;
     }
     add(name, type.getSuperclass());
-    type.getInterfaces().forEach(implemented -> add(name + " implements " + implemented.getFullyQualifiedName(), implemented));
+    // No program may name an internal interface. The public ones that it extends are in this list too.
+    type.getInterfaces().stream().filter(implemented -> !implemented.getFullyQualifiedName().contains(".internal."))
+        .forEach(implemented -> add(name + " implements " + implemented.getFullyQualifiedName(), implemented));
     type.getConstructors().forEach(constructor -> addMember(name, "new/" + constructor.getParameters().size(), constructor));
     type.getMethods().forEach(method -> addMember(name, method.getName() + "/" + method.getParameters().size(), method));
     type.getFields().forEach(field -> addMember(name, field.getName(), field));

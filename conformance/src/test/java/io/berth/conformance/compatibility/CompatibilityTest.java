@@ -39,6 +39,14 @@ final class CompatibilityTest {
   }
 
   @Test
+  void acceptsTheLossOfAnInternalInterfaceButNotOfAPublicOneBehindIt() throws Exception {
+    String before = "class A implements library.internal.Marker {}";
+
+    assertThat(breaks(before, "class A implements Cloneable {}")).isEmpty();
+    assertThat(breaks(before, "class A {}")).containsExactly("library.Api$A implements java.lang.Cloneable: INTERFACE_REMOVED");
+  }
+
+  @Test
   void acceptsChangesOfPackagePrivateMembers() throws Exception {
     assertThat(breaks("final class A { A(int a) {} }", "final class A { A() {} }")).isEmpty();
   }
@@ -74,6 +82,7 @@ final class CompatibilityTest {
   private Build build(String members) throws IOException {
     Path root = Files.createTempDirectory(folder, "version");
     Files.writeString(root.resolve("Api.java"), "package library; public interface Api { " + members + " }");
+    Files.writeString(root.resolve("Marker.java"), "package library.internal; public interface Marker extends Cloneable {}");
     Path classes = root.resolve("module/target/classes");
     Files.createDirectories(classes);
     Files.writeString(root.resolve("pom.xml"), "<project><modules><module>module</module></modules></project>");
