@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.fabric8.kubernetes.api.model.ExecEnvVar;
 import io.fabric8.kubernetes.api.model.NamedExtension;
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -78,12 +77,12 @@ final class ExecPlugin implements CredentialSource {
   }
 
   /** As in client-go, only standard input counts. Java has no console once standard output is redirected, so a shell is asked. */
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again if there is no terminal
   private static boolean hasTerminal() {
     try {
       return new ProcessBuilder("/bin/sh", "-c", "test -t 0").redirectInput(Redirect.INHERIT).start().onExit().join().exitValue() == 0;
     } catch (IOException noShell) {
-      Console console = System.console();
-      return console != null && console.isTerminal();
+      return System.console() != null;
     }
   }
 
