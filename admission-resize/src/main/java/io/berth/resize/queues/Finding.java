@@ -10,8 +10,14 @@ import io.berth.framework.cluster.ObjectRef;
  * @param message the cause and a way out
  */
 public record Finding(ObjectRef<?> object, String reason, String message) {
-  /** Quotes free text of an object for a one-line message. */
+  /** More than any valid name has with its namespace. */
+  private static final int LONGEST_QUOTE = 320;
+
+  /** Quotes free text of an object for a one-line message. A long text is cut, so that the advice after it fits into an event. */
   static String quote(String text) {
-    return "\"" + text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + "\"";
+    String shown = text.codePointCount(0, text.length()) <= LONGEST_QUOTE
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, LONGEST_QUOTE)) + " ...";
+    return "\"" + shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + "\"";
   }
 }

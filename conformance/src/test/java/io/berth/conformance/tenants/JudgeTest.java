@@ -19,6 +19,8 @@ final class JudgeTest {
   @ValueSource(strings = {
     "gpu-cluster waiting pod metadata.annotations[kai.scheduler/preemption-delay] = 200,000 digits",
     "gpu-cluster waiting pod-group spec.preemptionDelay = 200,000 digits and a unit",
+    "gpu-cluster waiting pod-group spec.queue = 200,000 digits and a unit",
+    "gpu-cluster bound pod-group spec.priorityClassName = 200,000 digits",
     "gpu-cluster waiting pod spec.volumes[].emptyDir.sizeLimit = 1e99999999",
     "gpu-cluster waiting pod spec.volumes[].emptyDir.sizeLimit = 1e2000000000",
     "gpu-cluster waiting claim spec.devices.requests[].exactly.capacity.requests[memory] = 1e99999999",

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.internal.ControlCharacters;
 import io.berth.resize.queues.Finding;
 import java.time.Duration;
 import java.util.HashMap;
@@ -60,7 +61,7 @@ public final class FindingReporter {
         changed.add(key);
       } else if (!reported) {
         if (logs) {
-          LOG.warn("{}", finding.message());
+          LOG.warn("{}", ControlCharacters.forCondition(finding.message()));
         }
         EventNote note = EventNote.warning(finding.reason(), "Scheduling", finding.message(), handle.profileName());
         handle.eventRecorder().event(finding.object(), note);

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.ControlCharacters;
 import io.berth.framework.internal.GoDurations;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.model.PodInfo;
@@ -220,7 +221,7 @@ public final class BrokenGangs {
         + (outage.gracePeriod.isNegative() ? "" : "; it is evicted after " + outage.gracePeriod.toSeconds() + "s in this state")
         + (afterBackoff(gang, outage).isAfter(handle.timers().now()) ? "; the backoff of its Job is waited out first" : "")
         + gang.stuckMembers();
-    LOG.warn("{}", message);
+    LOG.warn("{}", ControlCharacters.forCondition(message));
     record(pods.get(0), "GangBroken", message);
   }
 
