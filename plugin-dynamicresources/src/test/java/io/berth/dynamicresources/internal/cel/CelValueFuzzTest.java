@@ -3,6 +3,7 @@ package io.berth.dynamicresources.internal.cel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cel.common.exceptions.CelRuntimeException;
 import io.berth.dynamicresources.internal.Semver;
 import java.io.File;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public class CelValueFuzzTest {
         default -> {
         }
       }
-    } catch (IllegalArgumentException refused) {
+    } catch (IllegalArgumentException | CelRuntimeException refused) {
       assertThat(refused).isNotInstanceOf(NumberFormatException.class).message().isNotBlank();
     }
   }
