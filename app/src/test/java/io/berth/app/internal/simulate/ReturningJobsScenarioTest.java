@@ -141,14 +141,32 @@ class ReturningJobsScenarioTest {
     assertThat(play(story).starts("next")).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"drain: n0, 10", "delete: job/small, 12"})
-  void aJobWaitsForACordonedNodeButNotForOneThatIsDrained(String change, int minute) throws IOException {
-    GpuStory story = GpuStory.nodes(2).queue("prod", 16).queue("lab", 0).at("0s", job("guest", "lab", 8).on("n1"))
-        .at("1s", stoppingAtOnce(job("small", "lab", 1).on("n0"))).step("10m", "cordon: n0").step("10m1s", change)
-        .at("10m5s", job("owner", "prod", 4));
+  /** A borrower runs on {@code n2}. The owner starts on {@code n0}, which is drained, and {@code n1} is closed unless the owner needs it. */
+  private static GpuStory drainedBesideABorrower(Work owner, String atFirst) {
+    return GpuStory.nodes(3).queue("prod", 16).queue("lab", 0).step("0s", atFirst).at("0s", job("guest", "lab", 8).on("n2"))
+        .at("1s", stoppingAtOnce(owner)).step("10m", "drain: n0");
+  }
 
-    assertThat(play(story).minutes("preempted", "guest")).containsExactly(minute);
+  @Test
+  void aBrokenGangDoesNotWaitForItsDrainedNode() throws IOException {
+    GpuStory story = drainedBesideABorrower(job("owner", "prod", 8).gang(2), "uncordon: n1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(10);
+  }
+
+  @Test
+  void aDrainedJobEvictsNobodyIfTheUpgradeReopensAnotherNodeSoon() throws IOException {
+    GpuOutcome outcome = play(drainedBesideABorrower(job("owner", "prod", 8), "cordon: n1").step("10m45s", "uncordon: n1"));
+
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+    assertThat(outcome.seconds("bound", "owner")).containsExactly(1, 645);
+  }
+
+  @Test
+  void otherwiseItReclaimsTwoMinutesAfterTheDrain() throws IOException {
+    GpuStory story = drainedBesideABorrower(job("owner", "prod", 8), "cordon: n1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(12);
   }
 
   private static String rayPod(String name, String role) {

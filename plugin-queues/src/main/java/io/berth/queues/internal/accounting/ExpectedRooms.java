@@ -22,21 +22,29 @@ public final class ExpectedRooms {
   private final SchedulerQueues queues;
   private final Map<String, List<PodInfo>> promisedByNode;
   private final Predicate<PodInfo> isGone;
+  private final boolean expectsDrainedNodes;
   private @Nullable List<Room> away;
 
   public ExpectedRooms(SchedulerQueues queues) {
-    this(queues, new HashMap<>(), queues.planned()::isLeaving);
+    this(queues, new HashMap<>(), queues.planned()::isLeaving, true);
   }
 
-  private ExpectedRooms(SchedulerQueues queues, Map<String, List<PodInfo>> promisedByNode, Predicate<PodInfo> isGone) {
+  private ExpectedRooms(SchedulerQueues queues, Map<String, List<PodInfo>> promisedByNode, Predicate<PodInfo> isGone,
+      boolean expectsDrainedNodes) {
     this.queues = queues;
     this.promisedByNode = promisedByNode;
     this.isGone = isGone;
+    this.expectsDrainedNodes = expectsDrainedNodes;
   }
 
   /** Returns the same rooms and promises, as if these pods had left. */
   public ExpectedRooms without(Predicate<PodInfo> victims) {
-    return new ExpectedRooms(queues, promisedByNode, isGone.or(victims));
+    return new ExpectedRooms(queues, promisedByNode, isGone.or(victims), expectsDrainedNodes);
+  }
+
+  /** Returns the same rooms and promises, except on the nodes that are being drained. */
+  public ExpectedRooms withoutDrainedNodes() {
+    return new ExpectedRooms(queues, promisedByNode, isGone, false);
   }
 
   /** Promises room to all these members, and returns its nodes. Returns none if there is too little. */
@@ -80,7 +88,9 @@ public final class ExpectedRooms {
 
   private List<Room> away(Snapshot snapshot) {
     if (away == null) {
-      away = queues.outages().awaited().map(before -> roomAfterReturn(before, snapshot)).toList();
+      away = queues.outages().awaited()
+          .filter(before -> expectsDrainedNodes || !queues.outages().isDrained(before.node().getMetadata().getName()))
+          .map(before -> roomAfterReturn(before, snapshot)).toList();
     }
     return away;
   }

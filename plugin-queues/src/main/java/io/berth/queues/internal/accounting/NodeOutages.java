@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes that are <em>away</em>: they offer less than a moment ago, and may return. A node offers less when it is cordoned, tainted, not
  * ready or unreachable, or has fewer GPUs. It is away until it is as before, and for at most two minutes after the latest such change. A
- * node that is deleted, marked for removal or being drained is never away.
+ * node that is deleted or marked for removal is never away.
  *
  * <p>For example, a GPU driver restarts at 12:00:00, and its node offers no GPUs. Jobs may count on those until 12:02:00.
  *
@@ -56,7 +56,7 @@ public final class NodeOutages {
     }
   }
 
-  private record Outage(Offer before, Instant end) {}
+  private record Outage(Offer before, Instant end, boolean isDrain) {}
 
   NodeOutages(Handle handle, TaintedGpus gpus, Consumer<String> onReachabilityChange) {
     this.handle = handle;
@@ -103,12 +103,17 @@ public final class NodeOutages {
     }
   }
 
-  /** Must be called when another client has evicted a pod. On a cordoned node that is a drain, which lasts longer than an outage. */
+  /** Must be called when another client has evicted a pod. On a cordoned node that is a drain. */
   public void podEvictedFrom(String name) {
     Offer offer = offers.get(name);
     if (offer != null && NodeStates.isCordoned(offer.node)) {
-      outages.remove(name);
+      outages.computeIfPresent(name, (_, outage) -> new Outage(outage.before, outage.end, true));
     }
+  }
+
+  /** Returns whether the node is away, and a drain has evicted a pod from it. */
+  boolean isDrained(String node) {
+    return outageOf(node).filter(Outage::isDrain).isPresent();
   }
 
   void gpusChanged(String name) {
@@ -119,7 +124,7 @@ public final class NodeOutages {
     var offer = new Offer(known.node, gpus.openOn(name).doubleValue());
     update(name, offer);
     if (!handle.planning().isSynced()) { // slices may be listed after their node
-      outages.computeIfPresent(name, (_, outage) -> new Outage(new Offer(outage.before.node, offer.gpus), outage.end));
+      outages.computeIfPresent(name, (_, outage) -> new Outage(new Offer(outage.before.node, offer.gpus), outage.end, outage.isDrain));
     }
   }
 
@@ -134,9 +139,10 @@ public final class NodeOutages {
   }
 
   private void begin(String name, Offer before, Instant end) {
+    boolean isDrain = isDrained(name);
     outages.remove(name);
     if (before.takesPods()) {
-      outages.put(name, new Outage(before, end));
+      outages.put(name, new Outage(before, end, isDrain));
     }
   }
 

@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * <p>People wait for servers and sessions. So these expect no node that is starting, which usually takes minutes, and the
  * replacement of a replica does not wait at all.
  *
+ * <p>A drained node seldom returns in time, but an upgrade often adds or reopens another one meanwhile. That is worth the wait, except for
+ * a broken gang: its running members are idle, and its grace period is passing.
+ *
  * <p>With {@code nodeProvisionTime}, a job that asks for a node expects it for that long, although none has registered yet. Servers,
  * sessions and workloads with a preemption delay of their own do not.
  *
@@ -278,7 +281,8 @@ public final class NodeWaits {
   }
 
   /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */
-  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, boolean withStartingNodes) {
+  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms all, boolean withStartingNodes) {
+    ExpectedRooms rooms = gang != null && !gang.hasMinimum() && !gang.placed().isEmpty() ? all.withoutDrainedNodes() : all;
     List<PodInfo> members = membersInPlaceOfVictims(choice);
     Snapshot snapshot = handle.planning().currentSnapshot();
     PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
