@@ -141,7 +141,12 @@
         <artifactId>berth-whatif</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- Berth's other libraries bring older versions of these two, so a build's dependencies would not converge. -->
+      <!-- Berth's other libraries bring older versions of these three, so a build's dependencies would not converge. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>4.37.1</version>
+      </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
