@@ -24,6 +24,7 @@ final class JudgeTest {
     "gpu-cluster waiting pod spec.volumes[].emptyDir.sizeLimit = 1e99999999",
     "gpu-cluster waiting pod spec.volumes[].emptyDir.sizeLimit = 1e2000000000",
     "gpu-cluster waiting claim spec.devices.requests[].exactly.capacity.requests[memory] = 1e99999999",
+    "gpu-cluster fitting pod spec.affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution = 240 elements",
     "default waiting pod spec.initContainers = 6000 elements",
     "default bound pod spec.initContainers = 6000 elements",
     "webhook bound pod spec.initContainers = 6000 elements",

@@ -157,14 +157,12 @@ public final class InterPodAffinity
 
   private PairCounts together(List<AffinityTerm> terms, List<Clause> clauses) {
     PairCounts counts = PairCounts.none();
-    terms.stream()
-        .map(AffinityTerm::topologyKey)
-        .distinct()
-        .forEach(
-            key -> {
-              DomainPods pods = index.domains(clauses, key);
-              counts.include(pods.key, pods.counts);
-            });
+    List<Clause> asked = clauses;
+    for (String key : terms.stream().map(AffinityTerm::topologyKey).distinct().toList()) {
+      DomainPods pods = index.domains(asked, key);
+      counts.include(pods.key, pods.counts);
+      asked = pods.selection.clauses(); // the index's own list, which it need not compare clause by clause for each further key
+    }
     return counts;
   }
 

@@ -18,6 +18,11 @@ public final class Selection {
     this.clauses = clauses;
   }
 
+  /** Returns the clauses, always as the same list. */
+  public List<Clause> clauses() {
+    return clauses;
+  }
+
   /** How many pods of the selection each node has. */
   public Counts perNode() {
     return perNode;
