@@ -13,7 +13,17 @@ final class EscapingLog extends PrintStream {
     super(target, true, StandardCharsets.UTF_8);
   }
 
-  /** In a subclass, {@code println} comes here too. */
+  /** Writes the line in one piece. The command writes to the same file, and its lines would otherwise land before the line feed. */
+  @Override
+  public void println(@Nullable String line) {
+    print(line + "\n");
+  }
+
+  @Override
+  public void println(@Nullable Object line) {
+    println(String.valueOf(line));
+  }
+
   @Override
   public void print(@Nullable String text) {
     super.print(Arrays.stream(String.valueOf(text).split("\t", -1)).map(ControlCharacters::escapeLines).collect(Collectors.joining("\t")));

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EscapingLogTest {
@@ -17,5 +20,21 @@ class EscapingLogTest {
     new IllegalStateException("a\rb").printStackTrace(log);
 
     assertThat(written.toString(UTF_8)).startsWith("pod \\u001b[31m").contains("a\\u000db", "\tat ");
+  }
+
+  @Test
+  void aLineIsWrittenTogetherWithItsEnd() {
+    List<String> writes = new ArrayList<>();
+    var log = new EscapingLog(new PrintStream(OutputStream.nullOutputStream(), true, UTF_8) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) {
+        writes.add(new String(bytes, offset, length, UTF_8));
+      }
+    });
+
+    log.println("text");
+    log.println(List.of("object"));
+
+    assertThat(writes).containsExactly("text\n", "[object]\n");
   }
 }
