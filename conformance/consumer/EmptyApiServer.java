@@ -26,6 +26,7 @@ public final class EmptyApiServer {
     String uri = exchange.getRequestURI().toString();
     exchange.getResponseHeaders().add("Content-Type", "application/json");
     exchange.sendResponseHeaders(200, 0);
+    exchange.getResponseBody().flush(); // a watch is open once its headers have arrived
     if (!uri.contains("watch=true")) {
       String items = uri.startsWith("/api/v1/nodes") ? "{\"kind\":\"Node\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"n1\"}}" : "";
       String list = "{\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[" + items + "]}";

@@ -62,7 +62,10 @@ final class ExtenderFilterTest {
     });
     server.createContext("/error", exchange -> respond(exchange, "{\"NodeNames\": null, \"Error\": \"no database\"}"));
     server.createContext("/lower", exchange -> respond(exchange, "{\"nodenames\": [\"n2\"]}"));
-    server.createContext("/endless", exchange -> exchange.sendResponseHeaders(200, 0));
+    server.createContext("/endless", exchange -> {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().flush();
+    });
     server.start();
   }
 

@@ -27,7 +27,10 @@ final class HotNodesTest {
       exchange.getResponseBody().write(hot.getBytes(UTF_8));
       exchange.close();
     });
-    server.createContext("/endless", exchange -> exchange.sendResponseHeaders(200, 0));
+    server.createContext("/endless", exchange -> {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().flush();
+    });
     server.start();
   }
 

@@ -41,6 +41,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class StartRehearsal {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  /** No pause of a busy machine ends this Lease. */
+  private static final LeaseOptions LEASE =
+      LeaseOptions.of("default", "berth").withTimes(PATIENCE.multipliedBy(2), PATIENCE, LeaseOptions.DEFAULT_RETRY_PERIOD);
 
   /** The items of each list, by the plural of their kind. */
   private final JsonNode lists;
@@ -76,7 +79,7 @@ final class StartRehearsal {
     server.createContext("/", this::answer);
     server.start();
     try (var running = RunningScheduler.start(configuration, kubeconfig(folder, server), new Endpoint(LOOPBACK, -1, secure),
-        service -> service.lease(LeaseOptions.of("default", "berth")))) {
+        service -> service.lease(LEASE))) {
       boolean succeeded = finished.completeOnTimeout(false, PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
       scrape(URI.create(running.describe().replaceFirst(".*; ", "")), certificate);
       return succeeded;
@@ -117,7 +120,8 @@ final class StartRehearsal {
     } else if (exchange.getRequestHeaders().containsKey("Upgrade")) {
       reply(exchange, 400, "{}"); // the client then watches over HTTP
     } else if (query.contains("watch=true")) {
-      exchange.sendResponseHeaders(200, 0); // stays open and silent
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().flush(); // sends the headers; the watch then stays open and silent
     } else if (query.contains("limit=")) {
       reply(exchange, 200, "{\"metadata\": {\"resourceVersion\": \"1\"}, \"items\": " + (lists.has(last) ? lists.get(last) : "[]") + "}");
     } else if (last.equals("version")) {
