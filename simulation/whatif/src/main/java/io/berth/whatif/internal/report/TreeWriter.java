@@ -45,12 +45,14 @@ public final class TreeWriter {
   }
 
   public static void yaml(Map<String, ?> tree, PrintWriter out) {
-    var yaml = new Emitter(DumpSettings.builder().setSplitLines(false).setMaxSimpleKeyLength(1024).build(), new Escaping(out));
+    var escaping = new Escaping(out);
+    var yaml = new Emitter(DumpSettings.builder().setSplitLines(false).setMaxSimpleKeyLength(1024).build(), escaping);
     yaml.emit(new StreamStartEvent());
     yaml.emit(new DocumentStartEvent(false, Optional.empty(), Map.of()));
     emit(tree, yaml);
     yaml.emit(new DocumentEndEvent(false));
     yaml.emit(new StreamEndEvent());
+    escaping.flush();
     out.flush();
   }
 
@@ -102,15 +104,34 @@ public final class TreeWriter {
   }
 
   /** The library lets byte order marks and changes of direction through. They occur only in double quotes, where escapes are read. */
-  private record Escaping(PrintWriter out) implements StreamDataWriter {
+  private static final class Escaping implements StreamDataWriter {
+    /** The library writes each word and each indentation by itself, and passing those on singly took a fifth of a dump's time. */
+    private static final int CHUNK = 8_192;
+
+    private final PrintWriter out;
+    private final StringBuilder pending = new StringBuilder();
+
+    Escaping(PrintWriter out) {
+      this.out = out;
+    }
+
     @Override
     public void write(String text) {
-      out.write(ControlCharacters.escapeLines(text).replace("\ufeff", "\\ufeff"));
+      pending.append(text);
+      if (pending.length() >= CHUNK) {
+        flush();
+      }
     }
 
     @Override
     public void write(String text, int offset, int length) {
       write(text.substring(offset, offset + length));
+    }
+
+    @Override
+    public void flush() {
+      out.write(ControlCharacters.escapeLines(pending.toString()).replace("\ufeff", "\\ufeff"));
+      pending.setLength(0);
     }
   }
 }
