@@ -111,9 +111,10 @@ public final class NodeOutages {
     }
   }
 
-  /** Returns whether the node is away, and a drain has evicted a pod from it. */
-  boolean isDrained(String node) {
-    return outageOf(node).filter(Outage::isDrain).isPresent();
+  /** Returns whether the node is away and still cordoned, and a drain has evicted a pod from it. */
+  public boolean isDrained(String node) {
+    Offer offer = offers.get(node);
+    return offer != null && NodeStates.isCordoned(offer.node) && outageOf(node).filter(Outage::isDrain).isPresent();
   }
 
   void gpusChanged(String name) {

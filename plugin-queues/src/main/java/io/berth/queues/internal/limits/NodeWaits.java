@@ -25,6 +25,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.gangs.BrokenGangs;
+import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.waiting.Refusal;
@@ -205,7 +206,8 @@ public final class NodeWaits {
     Set<String> taken = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     List<String> nodes = choice.units().stream()
         .filter(unit -> unit.queue().equals(queue) && unit.isReplaced() && Collections.disjoint(unit.nodes(), taken))
-        .flatMap(unit -> unit.nodes().stream()).filter(node -> queues.outages().endOf(node).isPresent()).distinct().sorted().toList();
+        .flatMap(unit -> unit.nodes().stream()).filter(node -> queues.outages().endOf(node).isPresent())
+        .filter(node -> !isBroken(handle.podGroups().of(pod)) || !queues.outages().isDrained(node)).distinct().sorted().toList();
     return endOfWait(pod, nodes, queues.outages()::endOf).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
   }
 
@@ -282,7 +284,7 @@ public final class NodeWaits {
 
   /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */
   private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms all, boolean withStartingNodes) {
-    ExpectedRooms rooms = gang != null && !gang.hasMinimum() && !gang.placed().isEmpty() ? all.withoutDrainedNodes() : all;
+    ExpectedRooms rooms = isBroken(gang) ? all.withoutDrainedNodes() : all;
     List<PodInfo> members = membersInPlaceOfVictims(choice);
     Snapshot snapshot = handle.planning().currentSnapshot();
     PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
@@ -290,6 +292,10 @@ public final class NodeWaits {
     List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, withStartingNodes);
     return !nodes.isEmpty() || gang == null || choice.placed().size() == 1 ? nodes
         : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot);
+  }
+
+  private static boolean isBroken(@Nullable PodGroupState gang) {
+    return gang instanceof IndexedGroup group && group.isBroken();
   }
 
   private static List<PodInfo> withoutNodes(List<PodInfo> pods) {
