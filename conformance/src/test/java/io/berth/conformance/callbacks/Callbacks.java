@@ -24,7 +24,7 @@ final class Callbacks {
   private static final Set<String> SERVICES = Set.of("Handle", "Cancellation", "EventPublisher", "NodeToStatus", "PluginsRunner",
       "PodActivator", "PodInPreBind", "PodNominator", "QueueOrder", "QueuedPodInfo", "Snapshot", "WaitingPod", "Informer", "Lister",
       "DeviceClassResolver", "DeviceTotals", "Reservation", "RoomService", "VictimRules", "Planning", "Trial",
-      "PodGroupState", "PodGroups", "Usage");
+      "PodGroupState", "PodGroups", "Usage", "CountedResource");
 
   /** The scheduler runs on these. It has no pod at hand for them, and cannot work around them. */
   private static final Set<String> PLATFORM = Set.of("Timers", "Timers.Timer", "Cluster", "ClusterEvents", "ClusterEvents.Watch",
