@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the kinds of counted resource share: the needs of pods, and the events after which waiting pods are retried. */
+/** The base of each counted resource. It knows the needs of pods, and the events after which waiting pods are retried. */
 abstract sealed class Count implements CountedResource, ResourceCounter permits ClusterCount, NodeCount {
   /** The name of the one pool of a resource that has no others. */
   static final String ONLY_POOL = "";
