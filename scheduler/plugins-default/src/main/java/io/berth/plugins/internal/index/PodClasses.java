@@ -4,7 +4,6 @@ import io.berth.framework.model.PodInfo;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +14,7 @@ import java.util.Set;
  */
 public final class PodClasses {
   private final Map<Key, PodClass> classes = new HashMap<>();
-  private final Map<String, Set<PodClass>> byNamespace = new LinkedHashMap<>();
+  private final Map<String, NamespaceClasses> byNamespace = new LinkedHashMap<>();
   private final Map<List<Clause>, Selection> selections = new HashMap<>();
   private final LabelIndex<Selection> byLabel = new LabelIndex<>();
 
@@ -70,10 +69,12 @@ public final class PodClasses {
   }
 
   private void fill(Selection selection) {
-    Set<String> namespaces = selection.clauses.get(0).namespaces();
+    Clause first = selection.clauses.get(0);
+    Set<String> namespaces = first.namespaces();
     Collection<String> searched = namespaces == null ? byNamespace.keySet() : namespaces;
     for (String namespace : searched) {
-      for (PodClass group : byNamespace.getOrDefault(namespace, Set.of())) {
+      NamespaceClasses there = byNamespace.get(namespace);
+      for (PodClass group : there == null ? Set.<PodClass>of() : there.candidatesFor(first.selector())) {
         if (selection.matches(group.namespace, group.labels)) {
           join(selection, group);
           group.perNode.forEach(selection::add);
@@ -93,7 +94,7 @@ public final class PodClasses {
   private PodClass create(Key key) {
     PodClass group = new PodClass(key.namespace, key.labels);
     classes.put(key, group);
-    byNamespace.computeIfAbsent(key.namespace, namespace -> new LinkedHashSet<>()).add(group);
+    byNamespace.computeIfAbsent(key.namespace, namespace -> new NamespaceClasses()).add(group);
     byLabel.forEachCandidate(
         key.labels,
         selection -> {
@@ -106,10 +107,10 @@ public final class PodClasses {
 
   private void drop(Key key, PodClass group) {
     classes.remove(key);
-    Set<PodClass> neighbours = byNamespace.get(key.namespace);
-    if (neighbours != null && neighbours.remove(group) && neighbours.isEmpty()) {
-      byNamespace.remove(key.namespace);
-    }
+    byNamespace.computeIfPresent(key.namespace, (_, neighbours) -> {
+      neighbours.remove(group);
+      return neighbours.isEmpty() ? null : neighbours;
+    });
     for (Selection selection : group.selections) {
       selection.classes.remove(group);
     }
