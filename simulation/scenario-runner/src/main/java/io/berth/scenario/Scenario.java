@@ -57,7 +57,8 @@ import java.util.stream.Stream;
  * <p>The scheduler is complete and has the default profile's plugins, to which {@code using} adds. The cluster is in memory, with kubelets,
  * on a clock that only {@link #after} moves. The invariants of cache, queue, nominator, bindings and kubelets are looked at after each
  * event; a scenario that breaks one fails with an {@link InvariantViolation}. So does a scenario in which a plugin throws, answers
- * {@code null} or has a wrong signature; see {@link #allowPluginExceptions}. Each run closes its plugins when it ends.
+ * {@code null} or has a wrong signature; see {@link #allowPluginExceptions}. Each run closes its plugins when it ends. With over 250 nodes
+ * and pods, cache and queue are checked less often, and at the end of each step.
  *
  * <p>A scenario is run several times, each time in a world of its own: with nodes and running pods in the given order, in the reverse
  * order, and shuffled, since their order must not matter; {@link #inThisOrderOnly} says that it does. Assertions are made on each run.

@@ -81,6 +81,7 @@ public final class World implements AutoCloseable {
   private final List<String> removed = new ArrayList<>();
   private final Set<String> unwritten = new HashSet<>();
   private final BorrowedObjects borrowed = new BorrowedObjects();
+  private final EngineInvariants engineInvariants = new EngineInvariants();
   private final GenericObjects genericObjects;
   private final List<SchedulerProcess> crashed = new ArrayList<>();
   private @Nullable PluginFaults pluginFaults;
@@ -124,7 +125,7 @@ public final class World implements AutoCloseable {
     this.kubelets =
         new SimulatedKubelet(portsFor(Component.KUBELETS), time, time.executor(), settings.kubelets());
     observers.add(new PodEnds());
-    observers.add(new EngineInvariants());
+    observers.add(engineInvariants);
     if (settings.profile().plugins().stream().anyMatch(plugin -> plugin.name().equals(NodeResourcesFit.NAME))) {
       observers.add(new Overcommitment());
     }
@@ -355,7 +356,7 @@ public final class World implements AutoCloseable {
       // one event after the other
     }
     time.runUntil(limit);
-    checkBorrowed();
+    checkAtEndOfStep();
   }
 
   /**
@@ -376,7 +377,7 @@ public final class World implements AutoCloseable {
       // until it is quiet
     }
     check("rest", isQuiet(), () -> "the world does not come to rest; pods wait as " + waiting() + retries());
-    checkBorrowed();
+    checkAtEndOfStep();
     observe(observer -> observer.atRest(this));
     raise();
   }
@@ -482,7 +483,8 @@ public final class World implements AutoCloseable {
     return borrowed;
   }
 
-  private void checkBorrowed() {
+  private void checkAtEndOfStep() {
+    engineInvariants.check(this);
     borrowed.takeChanges().forEach(change -> violated("borrowed", change));
     raise();
   }
