@@ -89,7 +89,7 @@ record LibraryCalls(GeneratedCluster cluster) {
     };
   }
 
-  /** Plays the arrival of a fifth of the pods in one order. A test is small, since it checks all invariants after each event. */
+  /** Plays the arrival of a fifth of the pods in one order. A test is usually smaller than a simulation. */
   Work scenario() {
     NodeFixture[] nodes = IntStream.range(0, Math.max(10, cluster.size() / 5)).mapToObj(GeneratedCluster::node).toArray(NodeFixture[]::new);
     PodFixture[] pods = cluster.barePods().stream().limit(cluster.pods() / 5).toArray(PodFixture[]::new);

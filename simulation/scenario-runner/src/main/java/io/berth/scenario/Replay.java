@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Pods come, change and go when they did, and are where the scheduler here puts them ({@link Mode#DECIDE}). It has the default
  * profile's plugins, to which {@code using} adds, and decides what {@code berth simulate --replay} decides. No kubelets run: the recording
- * says when pods start and end. The invariants of cache, queue, nominator and bindings are looked at after each event.
+ * says when pods start and end. The invariants of cache, queue, nominator and bindings are looked at as in a {@link Scenario}.
  *
  * <p>Mutable; each method returns the same object. Not thread-safe.
  */

@@ -414,6 +414,7 @@ public final class Scenario {
         world.advance(Duration.ZERO);
       } else {
         input.simulate(world, world::createScheduler, () -> createObjects(order, world));
+        world.checkAtEndOfStep();
       }
       Stage stage = new Stage(world, order);
       steps.forEach(step -> step.accept(stage));

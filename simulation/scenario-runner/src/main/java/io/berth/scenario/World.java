@@ -287,6 +287,7 @@ public final class World implements AutoCloseable {
   /** The scheduler ends from one moment to the next, with everything that it knew. */
   public void crashScheduler() {
     if (process != null) {
+      engineInvariants.check(this);
       story.tell("scheduler crashes");
       process.crash();
       crashed.add(process);
@@ -298,6 +299,7 @@ public final class World implements AutoCloseable {
   public void replaceScheduler() {
     Scheduler old = scheduler();
     if (old != null) {
+      engineInvariants.check(this);
       story.tell("scheduler is closed");
       old.close();
       process = null;
@@ -347,6 +349,8 @@ public final class World implements AutoCloseable {
     for (int i = 0; i < count && step(time.now()); i++) {
       // one event after the other
     }
+    engineInvariants.check(this);
+    raise();
   }
 
   /** Lets the time pass and everything happen that is due within it. */
@@ -483,7 +487,7 @@ public final class World implements AutoCloseable {
     return borrowed;
   }
 
-  private void checkAtEndOfStep() {
+  void checkAtEndOfStep() {
     engineInvariants.check(this);
     borrowed.takeChanges().forEach(change -> violated("borrowed", change));
     raise();

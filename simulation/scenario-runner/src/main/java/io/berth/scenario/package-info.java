@@ -1,6 +1,6 @@
 /**
  * Scenarios: a cluster in memory, its kubelets and a complete scheduler on one clock, with faults on demand and invariants that are
- * looked at after each event.
+ * looked at as it runs.
  *
  * <p>Artifact: {@code io.berth:berth-testkit-scenario}
  */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.testkit.NodeFixture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,10 @@ class EngineInvariantsScenarioTest {
 
   /** Plays a step in which a task of the scheduler fails, and this many other events follow. */
   private void failATask(int nodes, int events) {
+    failATask(nodes, events, _ -> {});
+  }
+
+  private void failATask(int nodes, int events, Consumer<Stage> lastEvent) {
     NodeFixture[] fixtures = IntStream.range(0, nodes).mapToObj(number -> node("n" + number)).toArray(NodeFixture[]::new);
     Scenario scenario = Scenario.withNodes(fixtures).inThisOrderOnly().allowPluginExceptions().when("a task fails", stage -> {
       requireNonNull(stage.world().scheduler()).schedulingExecutor().execute(() -> {
@@ -23,6 +28,7 @@ class EngineInvariantsScenarioTest {
       });
       Executor later = stage.world().time().executor();
       IntStream.range(0, events).forEach(_ -> later.execute(laterEvents::incrementAndGet));
+      later.execute(() -> lastEvent.accept(stage));
     });
 
     assertThatThrownBy(scenario::run).isInstanceOf(InvariantViolation.class).hasMessageContaining("a task of the scheduler failed");
@@ -47,5 +53,13 @@ class EngineInvariantsScenarioTest {
     failATask(300, 5);
 
     assertThat(laterEvents).hasValue(5);
+  }
+
+  @Test
+  void aLargeClusterIsCheckedBeforeItsSchedulerEnds() {
+    failATask(300, 5, Stage::crashScheduler);
+    failATask(300, 5, stage -> stage.world().replaceScheduler());
+
+    assertThat(laterEvents).hasValue(10);
   }
 }

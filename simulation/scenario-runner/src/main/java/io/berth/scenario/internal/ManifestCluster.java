@@ -27,7 +27,7 @@ public interface ManifestCluster {
   Scheduler buildScheduler(List<Profile> profiles, Consumer<SchedulerBuilder> settings);
 
   /**
-   * Does what {@code berth simulate} does, while the world checks its invariants after each event.
+   * Does what {@code berth simulate} does, while the world checks its invariants.
    *
    * @param createScheduler has the world build its first scheduler
    * @param addObjects called when the manifests are stored and the scheduler has not started
