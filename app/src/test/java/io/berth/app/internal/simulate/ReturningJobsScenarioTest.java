@@ -155,6 +155,15 @@ class ReturningJobsScenarioTest {
   }
 
   @Test
+  void aBrokenGangWaitsForANodeThatIsOnlyCordoned() throws IOException {
+    GpuStory story = GpuStory.nodes(3).queue("prod", 16).queue("lab", 0).at("0s", job("guest", "lab", 8).on("n2"))
+        .at("1s", job("owner", "prod", 8).gang(2)).step("10m", "cordon: n0").step("10m", "cordon: n1")
+        .step("10m1s", "finish: pod/owner-0-*, exitCode: 1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(12);
+  }
+
+  @Test
   void aDrainedJobEvictsNobodyIfTheUpgradeReopensAnotherNodeSoon() throws IOException {
     GpuOutcome outcome = play(drainedBesideABorrower(job("owner", "prod", 8), "cordon: n1").step("10m45s", "uncordon: n1"));
 
