@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * The pod classes of one namespace, found by the labels that a selector demands. Only the keys that selectors have asked for are indexed,
- * since many pods have labels of their own, such as their name.
+ * since many pods have labels of their own, such as their name. A selector with a key that is not indexed visits all classes.
  */
 final class NamespaceClasses {
   private final Set<PodClass> all = new LinkedHashSet<>();

@@ -69,7 +69,7 @@ final class SelectiveRetries implements SimulationFeature {
 
   private boolean releasePosted;
 
-  private enum State { RESTING, HELD, RELEASED }
+  private enum State { RESTING, HELD, RELEASED, GONE }
 
   /** A pod that has failed before. */
   private static final class Waiting {
@@ -192,6 +192,9 @@ final class SelectiveRetries implements SimulationFeature {
     Instant now = assembly.time().now();
     while (!line.isEmpty() && assembly.scheduler().queue().count(PendingPod.Place.ACTIVE) == 0) {
       Waiting next = line.remove();
+      if (next.state == State.GONE) {
+        continue;
+      }
       if (!on || mayHaveRoom(next)) {
         next.state = State.RELEASED;
         handle().activate(next.pod);
@@ -256,9 +259,8 @@ final class SelectiveRetries implements SimulationFeature {
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {
       Waiting gone = byUid.remove(pod.getMetadata().getUid());
-      if (gone != null && gone.state == State.HELD) {
-        line.remove(gone);
-        withoutRoom.remove(gone);
+      if (gone != null) {
+        gone.state = State.GONE; // it leaves the line when its turn comes
       }
       if (PodStates.isBound(pod)) {
         roomMayHaveGrown();
