@@ -10,6 +10,7 @@ import static io.berth.scenario.internal.gangs.Gangs.members;
 import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.scenario.internal.gangs.Gangs.racks;
 import static io.berth.scenario.internal.gangs.Gangs.upstream;
+import static io.berth.testkit.AffinityKind.REQUIRED;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
@@ -324,6 +325,19 @@ class BackfillScenarioTest {
             .withLabelSelector(Fixtures.matching("app", "train"))
             .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity().endSpec().build()))
         .after(SETTLE).then(waits("rival", "topology domain held for pod default/large")).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRivalTakesAnotherNodeOfTheDomainWhenTheHoldEnds(boolean theJobRepels) {
+    PodFixture large = job("large", 2).label("app", "train");
+    PodFixture rival = job("rival", 1).label("app", "web");
+
+    cluster(node("a0").label(RACK, "a").cpu("2"), node("a1").label(RACK, "a").cpu("1")).running(job("a", 2).on("a0"))
+        .arrives(theJobRepels ? large.podAntiAffinityIn("app", RACK, REQUIRED, "web") : large).after(DUE)
+        .arrives(theJobRepels ? rival : rival.podAntiAffinityIn("app", RACK, REQUIRED, "train")).after(SETTLE)
+        .then(waits("rival", "topology domain held for pod default/large"))
+        .when("the job is deleted", ends("large")).after(SETTLE).then(stage -> assertThat(stage.pod("rival")).isOn("a1")).run();
   }
 
   @Tag("slow")
