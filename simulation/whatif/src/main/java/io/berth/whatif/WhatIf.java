@@ -370,7 +370,7 @@ public final class WhatIf {
 
   /**
    * Returns each queue's share and the reclaims that follow, as {@code berth queues} does. Without {@code withConfiguration}, the scheduler
-   * has queues and fair share, and also serves the pods of {@code kai-scheduler}.
+   * has queues and fair share, and also serves the pods of {@code berth} and {@code kai-scheduler}.
    */
   public QueueShares queues() {
     requireUntimed();

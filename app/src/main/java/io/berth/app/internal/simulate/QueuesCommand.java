@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Reads manifests or a dump as berth simulate does, and simulates a scheduler with QueueCapacity and FairShare until it is idle. "
-          + "Without --config it also schedules the pods of kai-scheduler, and treats KAI's PodGroups as gangs.",
+          + "Without --config it also schedules the pods of berth and kai-scheduler, and treats KAI's PodGroups as gangs.",
       ""
     },
     footer = {

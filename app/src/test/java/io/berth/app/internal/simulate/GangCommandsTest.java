@@ -291,10 +291,14 @@ final class GangCommandsTest {
 
   @Test
   void aSchedulerThatIsNotSimulatedIsNotSaidToLackQueues() {
-    Ran ran = Ran.withStdin("", "queues", "../examples/manifests/gpu-cluster");
+    Ran ran = Ran.withStdin("""
+        {apiVersion: batch/v1, kind: Job, metadata: {name: train, labels: {kai.scheduler/queue: research}},
+          spec: {template: {spec: {schedulerName: gpus, restartPolicy: Never, containers: [{name: c, image: c}]}}}}
+        """, "queues", "../examples/manifests/gpu-cluster", "-");
 
-    assertThat(ran.out()).contains("asks for the scheduler \"berth\"", "see --scheduler-name");
-    assertThat(ran.err()).contains("the scheduler berth, which is not simulated; give that scheduler's file with --config")
+    assertThat(ran.out()).contains("asks for the scheduler \"gpus\"", "see --scheduler-name");
+    assertThat(ran.err()).contains("the scheduler gpus, which is not simulated; give that scheduler's file with --config",
+        "set schedulerName to berth or kai-scheduler")
         .doesNotContain("which has none");
   }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -40,6 +41,23 @@ final class QueuesCommandTest {
 
     assertThat(ran.err()).isEmpty();
     assertThat(new JsonMapper().readTree(ran.out()).at("/queues/0/cpu/allocatedAfterwards").asString()).isEqualTo("0m");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"berth", "kai-scheduler", "default-scheduler"})
+  void withoutAConfigurationThePodsOfEachUsualSchedulerCount(String scheduler) {
+    Ran ran = Ran.withStdin("""
+        {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: '4', pods: '10'}}}
+        ---
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}
+        ---
+        {apiVersion: batch/v1, kind: Job, metadata: {name: train, labels: {kai.scheduler/queue: q}},
+          spec: {template: {spec: {schedulerName: %s, restartPolicy: Never,
+            containers: [{name: c, image: c, resources: {requests: {cpu: 1500m}}}]}}}}
+        """.formatted(scheduler), "queues", "-", "-o", "json");
+
+    assertThat(ran.err()).isEmpty();
+    assertThat(new JsonMapper().readTree(ran.out()).at("/queues/0/cpu/allocatedAfterwards").asString()).isEqualTo("1500m");
   }
 
   @Test

@@ -235,7 +235,7 @@ public final class Session {
   public Optional<QueueShares> queues() {
     var plain = SchedulerConfiguration.ofDefaults(List.of(Profile.DEFAULT_SCHEDULER_NAME), setup.plugins);
     var question = new QueuesQuestion(setup.configured ? null : changed(plain).profiles().get(0));
-    return world(configuration -> World.of(question.withKaiProfile(configuration), setup.pace, setup.seed)).flatMap(empty -> {
+    return world(configuration -> World.of(question.withUsualProfiles(configuration), setup.pace, setup.seed)).flatMap(empty -> {
       try (empty) {
         if (!empty.resizes().shares().isEnabled()) {
           problems.error(Problem.ofFile(setup.configurationName, "disables FairShare", "enable it, or leave out --config"));

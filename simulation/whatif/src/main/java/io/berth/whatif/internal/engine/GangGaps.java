@@ -71,8 +71,8 @@ final class GangGaps {
       }
       if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && (setup == null || !setup.hasQueues)
           && !pod.getMetadata().getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)) {
-        setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted().findFirst()
-            .ifPresent(name -> warnOfUnusedQueue(owner, scheduler, name));
+        setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted()
+            .reduce((one, other) -> one + " or " + other).ifPresent(names -> warnOfUnusedQueue(owner, scheduler, names));
       }
     }
     if (setup != null) {

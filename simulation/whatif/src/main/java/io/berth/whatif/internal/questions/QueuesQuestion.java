@@ -48,26 +48,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * Each queue's share, and who would give to whom.
  *
- * @param kubeScheduler the default profile without queues, if the caller has given no configuration. The pods of KAI-Scheduler are then
- *     scheduled too, and those of the default scheduler by this profile, unless they name queues
+ * @param kubeScheduler the default profile without queues, if the caller has given no configuration. The pods of the chart's scheduler and
+ *     of KAI-Scheduler are then scheduled too, and those of the default scheduler by this profile, unless they name queues
  */
 public record QueuesQuestion(@Nullable Profile kubeScheduler) {
-  private static final String KAI_SCHEDULER = "kai-scheduler";
+  private static final List<String> USUAL_SCHEDULERS = List.of("berth", "kai-scheduler");
 
   /** Returns the registry in which queues and fair share are on by default. */
   public static PluginRegistry withQueues(PluginRegistry plugins) {
     return plugins.enabled(QueueCapacity.NAME).enabled(FairShare.NAME);
   }
 
-  /** Returns the configuration with a profile for KAI's pods, if the caller has given none. */
-  public SchedulerConfiguration withKaiProfile(SchedulerConfiguration read) {
+  /** Returns the configuration with a profile for each usual scheduler with queues, if the caller has given none. */
+  public SchedulerConfiguration withUsualProfiles(SchedulerConfiguration read) {
     if (kubeScheduler == null) {
       return read;
     }
-    Profile.Builder kai = Profile.builder(KAI_SCHEDULER);
-    read.profiles().get(0).plugins().forEach(kai::enable);
-    Stream<Profile> others = read.profiles().stream().filter(profile -> !profile.schedulerName().equals(KAI_SCHEDULER));
-    return read.withProfiles(Stream.concat(others, Stream.of(kai.build())).toList());
+    Stream<Profile> usual = USUAL_SCHEDULERS.stream().map(name -> {
+      Profile.Builder profile = Profile.builder(name);
+      read.profiles().get(0).plugins().forEach(profile::enable);
+      return profile.build();
+    });
+    Stream<Profile> others = read.profiles().stream().filter(profile -> !USUAL_SCHEDULERS.contains(profile.schedulerName()));
+    return read.withProfiles(Stream.concat(others, usual).toList());
   }
 
   /** Returns the answer; empty after reporting errors. */
