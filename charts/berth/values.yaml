@@ -8,7 +8,8 @@ image:
   command: [] # for an image whose entry point is not the berth command
 
 # Queues with fair share, gangs, backfill and GPU packing: adds the plugin GpuCluster to each profile of config that does not disable it.
-gpuCluster: false
+# An upgrade that would turn queues off is refused, unless this is false.
+gpuCluster: null
 
 # A KubeSchedulerConfiguration without apiVersion and kind. The scheduler's rights follow the plugins that it enables.
 # Leader election is always on. The Lease has the release's name and namespace unless leaderElection names others.

@@ -10,6 +10,11 @@
     {{- $rights = dig "metadata" "annotations" "berth.io/rights" "" .spec.template | splitList "," | concat $rights }}
   {{- end }}
 {{- end }}
+{{- /* Helm forgets each file that an upgrade does not pass again. */}}
+{{- if and (has "QueueCapacity" $rights) (not (include "berth.hasQueues" .)) (kindIs "invalid" .Values.gpuCluster) }}
+  {{- $why := "the running scheduler has queues, and these values have none, so its limits and gangs would be ignored" }}
+  {{- fail (print $why "; pass each values file of the installation again, or set gpuCluster to true, or to false to turn queues off") }}
+{{- end }}
 {{- if not .Values.priorityClass.existingName }}
 ---
 apiVersion: scheduling.k8s.io/v1

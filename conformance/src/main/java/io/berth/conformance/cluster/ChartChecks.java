@@ -102,6 +102,7 @@ public final class ChartChecks {
       checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
       checks.check("the logs are JSON, without errors", this::logsJson);
       checks.check("promtool accepts the rules, and every metric of rules and dashboard is in a live scrape", this::metricsExist);
+      checks.check("an upgrade that forgets the values file with queues is refused", this::refusesToDropQueues);
       checks.check("after an upgrade with wrong values, a restarted old replica still schedules, and a rollback works", this::wrongUpgrade);
     }
     checks.check("the values for a GPU cluster: small pods share a node, and the guide's gang gets a rack", this::runGpuGuide);
@@ -389,6 +390,16 @@ public final class ChartChecks {
       return "";
     } catch (KubernetesClientException refused) {
       return String.valueOf(refused.getMessage());
+    }
+  }
+
+  private void refusesToDropQueues() throws IOException, InterruptedException {
+    ReplicaSet running = createReplicaSet(release.pods("scheduler").get(0).deployment().getSpec());
+    try {
+      String refusal = release.refusedHelm("upgrade", chart, "--set", "image.tag=2");
+      expect(refusal.contains("the running scheduler has queues"), refusal);
+    } finally {
+      client.resource(running).delete();
     }
   }
 

@@ -36,13 +36,22 @@ final class ChartRelease implements AutoCloseable {
 
   /** Runs a command of Helm on the release, and returns its output. */
   String helm(String verb, String... options) throws IOException, InterruptedException {
+    return helm(true, verb, options);
+  }
+
+  /** Returns the output of a call that must fail. */
+  String refusedHelm(String verb, String... options) throws IOException, InterruptedException {
+    return helm(false, verb, options);
+  }
+
+  private String helm(boolean mustSucceed, String verb, String... options) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("helm", verb, "berth", "--namespace", NAMESPACE, "--kubeconfig", kubeconfig.toString()));
     command.addAll(List.of(options));
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("HELM_CACHE_HOME", berth.folder().resolve("helm").toString());
     Process helm = builder.start();
     String output = new String(helm.getInputStream().readAllBytes(), UTF_8);
-    Checks.expect(helm.waitFor() == 0, "helm " + verb + " failed: " + output);
+    Checks.expect((helm.waitFor() == 0) == mustSucceed, "helm " + verb + (mustSucceed ? " failed: " : " succeeded: ") + output);
     return output;
   }
 

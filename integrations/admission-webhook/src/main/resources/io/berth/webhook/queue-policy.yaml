@@ -63,7 +63,7 @@ spec:
       || !variables.charged
     reason: Forbidden
     message: >-
-      the labels that give the queue, priority and preemptibility of a bound pod cannot be changed;
+      the labels that give the queue, priority and preemptibility of a bound pod, or of a workload that has pods, cannot be changed;
       first delete the pod, scale its workload to 0 or suspend its Job, or create a custom workload anew
   - expression: >-
       !variables.charged || variables.kind != 'Pod'
