@@ -396,7 +396,7 @@ public final class ChartChecks {
   private void refusesToDropQueues() throws IOException, InterruptedException {
     ReplicaSet running = createReplicaSet(release.pods("scheduler").get(0).deployment().getSpec());
     try {
-      String refusal = release.refusedHelm("upgrade", chart, "--set", "image.tag=2");
+      String refusal = release.refusedHelm("upgrade", chart, "--set", "image.repository=registry.example/berth");
       expect(refusal.contains("the running scheduler has queues"), refusal);
     } finally {
       client.resource(running).delete();
