@@ -256,6 +256,19 @@ class LostNodesScenarioTest {
     assertThat(outcome.minutes("preempted", "healthy")).isEmpty();
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"delete: node/n0, 0", "uncordon: n0, 1"})
+  void anEarlierReclaimProtectsThatGangOnlyWhileItCanRun(String change, int evictionsOfHealthy) throws IOException {
+    GpuStory story = withBorrowingGang(false).at("4m", job("first", "vision", 8).on("n0").runs("1m"));
+
+    GpuOutcome outcome = play(story.step("10m", change).at("11m", job("owner", "vision", 8)));
+
+    assertThat(outcome.minutes("preempted", "gang")).startsWith(4);
+    assertThat(outcome.starts("owner")).containsExactly(11);
+    assertThat(outcome.minutes("preempted", "healthy")).hasSize(evictionsOfHealthy);
+  }
+
   @Test
   void aGangThatOnlyItsReplacementMakesABorrowerIsTheCheapestVictimToo() throws IOException {
     GpuOutcome outcome = play(nodes(false, 4).queue("research", 8).queue("vision", 16)

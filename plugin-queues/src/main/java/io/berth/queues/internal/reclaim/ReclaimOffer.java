@@ -116,8 +116,12 @@ final class ReclaimOffer {
     firstEnd = end.isBefore(firstEnd) ? end : firstEnd;
   }
 
+  /** A gang that is beyond repair makes no progress that its protection could save. */
   private PricedUnit atPriceOfProtection(ReclaimableUnits.Entry entry) {
     PricedUnit unit = entry.unit();
+    if (givers.inventory.hasLostItsWork(unit.firstPod())) {
+      return unit;
+    }
     Duration paying = Duration.between(entry.firstReclaim(), job.handle().timers().now());
     EvictionHarm protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), EvictionHarm.Effect.ENDS_JOB);
     return unit.withLossOfAtLeast(protection);

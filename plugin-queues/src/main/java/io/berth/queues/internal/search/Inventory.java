@@ -182,10 +182,14 @@ public final class Inventory {
   }
 
   private Duration lostTimeOf(PodInfo pod) {
-    boolean hasLostItsWork = queues.savesWork() && handle.podGroups().of(pod) instanceof IndexedGroup gang
+    return hasLostItsWork(pod) ? Duration.ZERO : LostWork.timeOf(pod, running);
+  }
+
+  /** Returns whether the pod's gang is {@linkplain GangOutlook#isBeyondRepair beyond repair}. */
+  public boolean hasLostItsWork(PodInfo pod) {
+    return queues.savesWork() && handle.podGroups().of(pod) instanceof IndexedGroup gang
         && beyondRepair.computeIfAbsent(gang,
             _ -> new GangOutlook(queues, handle, gang, snapshot, assumed).isBeyondRepair(steps::spend));
-    return hasLostItsWork ? Duration.ZERO : LostWork.timeOf(pod, running);
   }
 
   /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
