@@ -11,9 +11,9 @@
   {{- end }}
 {{- end }}
 {{- /* Helm forgets each file that an upgrade does not pass again. */}}
-{{- if and (has "QueueCapacity" $rights) (not (include "berth.hasQueues" .)) (kindIs "invalid" .Values.gpuCluster) }}
+{{- if and (has "QueueCapacity" $rights) (not (include "berth.hasQueues" .)) (ne (toString .Values.gpuCluster) "false") }}
   {{- $why := "the running scheduler has queues, and these values have none, so its limits and gangs would be ignored" }}
-  {{- fail (print $why "; pass each values file of the installation again, or set gpuCluster to true, or to false to turn queues off") }}
+  {{- fail (print $why "; pass each values file of the installation again, or set gpuCluster to false to turn queues off") }}
 {{- end }}
 {{- if not .Values.priorityClass.existingName }}
 ---
