@@ -1,6 +1,7 @@
 package io.berth.resize.queues;
 
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.Utf8Text;
 
 /**
  * A problem with a queue or PodGroup that an administrator should know about.
@@ -11,13 +12,10 @@ import io.berth.framework.cluster.ObjectRef;
  */
 public record Finding(ObjectRef<?> object, String reason, String message) {
   /** More than any valid name has with its namespace. */
-  private static final int LONGEST_QUOTE = 320;
+  private static final int MAX_QUOTED_BYTES = 320;
 
   /** Quotes free text of an object for a one-line message. A long text is cut, so that the advice after it fits into an event. */
   static String quote(String text) {
-    String shown = text.codePointCount(0, text.length()) <= LONGEST_QUOTE
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, LONGEST_QUOTE)) + " ...";
-    return "\"" + shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + "\"";
+    return "\"" + Utf8Text.cut(text, MAX_QUOTED_BYTES).replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + "\"";
   }
 }

@@ -1,7 +1,7 @@
 package io.berth.framework.cluster;
 
 import io.berth.framework.internal.ControlCharacters;
-import java.nio.charset.StandardCharsets;
+import io.berth.framework.internal.Utf8Text;
 
 /**
  * What an event says. Immutable.
@@ -16,12 +16,10 @@ import java.nio.charset.StandardCharsets;
  */
 public record EventNote(EventRecorder.Type type, String reason, String action, String note, String reportingController) {
   private static final int MAX_BYTES = 1024;
-  private static final int MAX_BYTES_OF_A_CHAR = 3;
-  private static final String ELLIPSIS = " ...";
 
   /** Escapes the control characters of the note, and cuts it. */
   public EventNote {
-    note = cut(ControlCharacters.forCondition(note));
+    note = Utf8Text.cut(ControlCharacters.forCondition(note), MAX_BYTES);
   }
 
   /** Something that is as it should be. */
@@ -32,20 +30,5 @@ public record EventNote(EventRecorder.Type type, String reason, String action, S
   /** Something that somebody should know of. */
   public static EventNote warning(String reason, String action, String note, String reportingController) {
     return new EventNote(EventRecorder.Type.WARNING, reason, action, note, reportingController);
-  }
-
-  private static String cut(String note) {
-    if (note.length() <= MAX_BYTES / MAX_BYTES_OF_A_CHAR) {
-      return note;
-    }
-    byte[] bytes = note.getBytes(StandardCharsets.UTF_8);
-    if (bytes.length <= MAX_BYTES) {
-      return note;
-    }
-    int end = MAX_BYTES - ELLIPSIS.length();
-    while ((bytes[end] & 0xC0) == 0x80) {
-      end--;
-    }
-    return new String(bytes, 0, end, StandardCharsets.UTF_8) + ELLIPSIS;
   }
 }
