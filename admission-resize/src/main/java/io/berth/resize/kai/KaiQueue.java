@@ -43,8 +43,8 @@ public final class KaiQueue implements HasMetadata {
 
   private ObjectMeta metadata = new ObjectMeta();
   private Spec spec = Spec.UNSET;
-  private @Nullable Status status;
-  private @Nullable Map<String, Quantity> fairShare;
+  /** The whole status in one field, since the simulated API server copies that field to update a status. */
+  private @Nullable StoredStatus status;
 
   /**
    * The settings of a queue.
@@ -171,19 +171,17 @@ public final class KaiQueue implements HasMetadata {
 
   /** Returns a copy with another status. */
   public KaiQueue withStatus(@Nullable Status other) {
-    var copy = new KaiQueue();
-    copy.metadata = new ObjectMetaBuilder(metadata).build();
-    copy.spec = spec;
-    copy.status = other;
-    copy.fairShare = other == null ? null : fairShare;
-    return copy;
+    return copy(spec, StoredStatus.of(other, fairShare(), summary()));
   }
 
-  /** Returns a copy with another {@link #fairShare}. */
+  /** Returns a copy with another {@link #fairShare}. A queue without a status has none. */
   public KaiQueue withFairShare(@Nullable Map<String, Quantity> share) {
-    KaiQueue copy = withStatus(status);
-    copy.fairShare = share;
-    return copy;
+    return copy(spec, StoredStatus.of(getStatus(), share, summary()));
+  }
+
+  /** Returns a copy with another {@link #summary}. A queue without a status has none. */
+  public KaiQueue withSummary(@Nullable Map<String, Quantity> figures) {
+    return copy(spec, StoredStatus.of(getStatus(), fairShare(), figures));
   }
 
   private KaiQueue withShare(String resource, Share share) {
@@ -194,8 +192,14 @@ public final class KaiQueue implements HasMetadata {
   }
 
   private KaiQueue withSpec(Spec other) {
-    KaiQueue copy = withStatus(status);
-    copy.spec = other;
+    return copy(other, status);
+  }
+
+  private KaiQueue copy(Spec newSpec, @Nullable StoredStatus newStatus) {
+    var copy = new KaiQueue();
+    copy.metadata = new ObjectMetaBuilder(metadata).build();
+    copy.spec = newSpec;
+    copy.status = newStatus;
     return copy;
   }
 
@@ -225,15 +229,25 @@ public final class KaiQueue implements HasMetadata {
 
   /** Returns the status, or {@code null} if none was written. */
   public @Nullable Status getStatus() {
-    return status;
+    return status == null
+        ? null
+        : new Status(status.allocated, status.allocatedNonPreemptible, status.requested, status.childQueues, status.conditions);
   }
 
   /** Returns {@code status.fairShare} as a resource list, or {@code null}. Berth writes this field, and KAI's schema drops it. */
   public @Nullable Map<String, Quantity> fairShare() {
-    return fairShare;
+    return status == null ? null : status.fairShare;
   }
 
-  /** The status as it is stored, with {@code fairShare} beside the fields of {@link Status}. */
+  /**
+   * Returns {@code status.summary}, or {@code null}. It has the figures that {@code kubectl get queues} prints, such as {@code gpuUsed} and
+   * {@code cpuShare}, in the units of {@link Share}. Berth writes this field, and KAI's schema drops it.
+   */
+  public @Nullable Map<String, Quantity> summary() {
+    return status == null ? null : status.summary;
+  }
+
+  /** The status as it is stored, with Berth's own fields beside the fields of {@link Status}. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   record StoredStatus(
@@ -242,34 +256,36 @@ public final class KaiQueue implements HasMetadata {
       @Nullable Map<String, Quantity> requested,
       @Nullable List<String> childQueues,
       @Nullable List<Condition> conditions,
-      @Nullable Map<String, Quantity> fairShare) {}
+      @Nullable Map<String, Quantity> fairShare,
+      @Nullable Map<String, Quantity> summary) {
+    static @Nullable StoredStatus of(
+        @Nullable Status status, @Nullable Map<String, Quantity> fairShare, @Nullable Map<String, Quantity> summary) {
+      return status == null
+          ? null
+          : new StoredStatus(status.allocated, status.allocatedNonPreemptible, status.requested, status.childQueues, status.conditions,
+              fairShare, summary);
+    }
+  }
 
   @JsonProperty("status")
   @Nullable StoredStatus storedStatus() {
-    return status == null
-        ? null
-        : new StoredStatus(status.allocated, status.allocatedNonPreemptible, status.requested, status.childQueues, status.conditions,
-            fairShare);
+    return status;
   }
 
   @JsonProperty("status")
   void storedStatus(@Nullable StoredStatus stored) {
-    status = stored == null
-        ? null
-        : new Status(stored.allocated, stored.allocatedNonPreemptible, stored.requested, stored.childQueues, stored.conditions);
-    fairShare = stored == null ? null : stored.fairShare;
+    status = stored;
   }
 
   /** Replaces the status. */
   public void setStatus(@Nullable Status status) {
-    this.status = status;
+    this.status = StoredStatus.of(status, fairShare(), summary());
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof KaiQueue that
-        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status)
-        && Objects.equals(fairShare, that.fairShare);
+        && metadata.equals(that.metadata) && spec.equals(that.spec) && Objects.equals(status, that.status);
   }
 
   @Override

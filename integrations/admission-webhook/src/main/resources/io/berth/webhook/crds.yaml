@@ -18,14 +18,14 @@ spec:
     - {name: Priority, type: integer, jsonPath: .spec.priority}
     - {name: GPU-Quota, type: number, jsonPath: .spec.resources.gpu.quota}
     - {name: GPU-Limit, type: number, jsonPath: .spec.resources.gpu.limit}
-    - {name: GPU-Share, type: string, jsonPath: '.status.fairShare.nvidia\.com/gpu'}
-    - {name: GPU-Used, type: string, jsonPath: '.status.allocated.nvidia\.com/gpu'}
+    - {name: GPU-Share, type: string, jsonPath: .status.summary.gpuShare}
+    - {name: GPU-Used, type: string, jsonPath: .status.summary.gpuUsed}
     - {name: mCPU-Quota, type: number, priority: 1, jsonPath: .spec.resources.cpu.quota}
-    - {name: CPU-Share, type: string, priority: 1, jsonPath: .status.fairShare.cpu}
-    - {name: CPU-Used, type: string, priority: 1, jsonPath: .status.allocated.cpu}
+    - {name: mCPU-Share, type: string, priority: 1, jsonPath: .status.summary.cpuShare}
+    - {name: mCPU-Used, type: string, priority: 1, jsonPath: .status.summary.cpuUsed}
     - {name: MB-Quota, type: number, priority: 1, jsonPath: .spec.resources.memory.quota}
-    - {name: Memory-Share, type: string, priority: 1, jsonPath: .status.fairShare.memory}
-    - {name: Memory-Used, type: string, priority: 1, jsonPath: .status.allocated.memory}
+    - {name: MB-Share, type: string, priority: 1, jsonPath: .status.summary.memoryShare}
+    - {name: MB-Used, type: string, priority: 1, jsonPath: .status.summary.memoryUsed}
     schema:
       openAPIV3Schema:
         type: object

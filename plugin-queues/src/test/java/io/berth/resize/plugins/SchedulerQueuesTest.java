@@ -83,13 +83,14 @@ final class SchedulerQueuesTest {
   }
 
   @Test
-  void theFairShareIsAFieldOfTheStoredStatus() {
+  void theFairShareAndTheSummaryAreFieldsOfTheStoredStatus() {
     KaiQueue queue = KaiQueue.of("q", "").withStatus(new KaiQueue.Status(Map.of("cpu", new Quantity("1")), null, null, null, null))
-        .withFairShare(Map.of("nvidia.com/gpu", new Quantity("6")));
+        .withFairShare(Map.of("nvidia.com/gpu", new Quantity("6"))).withSummary(Map.of("gpuUsed", new Quantity("0")));
 
     Map<?, ?> stored = ModelJson.shared().convertValue(queue, Map.class);
 
-    assertThat(stored.get("status")).isEqualTo(Map.of("allocated", Map.of("cpu", "1"), "fairShare", Map.of("nvidia.com/gpu", "6")));
+    assertThat(stored.get("status")).isEqualTo(
+        Map.of("allocated", Map.of("cpu", "1"), "fairShare", Map.of("nvidia.com/gpu", "6"), "summary", Map.of("gpuUsed", "0")));
     assertThat(ModelJson.shared().convertValue(stored, KaiQueue.class)).isEqualTo(queue);
   }
 

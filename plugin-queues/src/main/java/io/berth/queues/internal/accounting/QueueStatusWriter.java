@@ -16,6 +16,8 @@ import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.base.GroupWarnings;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -60,8 +61,8 @@ final class QueueStatusWriter {
   private final Set<String> waiting = new LinkedHashSet<>();
   private final Batch changedShares;
   private Map<String, QueueAmounts> shares = Map.of();
-  /** The share that was last sent for each queue. KAI's schema drops the field, which must not cause a write each time. */
-  private final Map<String, String> sentShares = new HashMap<>();
+  /** Berth's own fields as last sent for each queue. KAI's schema drops them, which must not cause a write each time. */
+  private final Map<String, String> sentOwnFields = new HashMap<>();
   private final OtherWriters otherWriters;
   private boolean failing;
   private boolean stopped;
@@ -96,7 +97,7 @@ final class QueueStatusWriter {
     KaiQueue object = queues.get("", name);
     QueueInfo queue = tree.queue(name);
     if (object == null || queue == null || stopped) {
-      sentShares.remove(name);
+      sentOwnFields.remove(name);
       otherWriters.forget(name);
       return;
     }
@@ -112,17 +113,20 @@ final class QueueStatusWriter {
       return;
     }
     KaiQueue.Status status = status(queue, requireNonNullElse(old.conditions(), List.of()));
-    Map<String, Quantity> share = Optional.ofNullable(shares.get(name)).map(QueueAmounts::toResourceList).orElse(null);
-    String shown = object.fairShare() == null ? sentShares.getOrDefault(name, text(null)) : text(object.fairShare());
-    if (content(status).equals(content(old)) && text(share).equals(shown)) {
+    QueueAmounts share = shares.get(name);
+    KaiQueue updated = object.withStatus(status)
+        .withFairShare(share == null ? null : share.toResourceList())
+        .withSummary(summary(tree.usage(name).allocated(), share));
+    String shown = object.summary() == null ? sentOwnFields.get(name) : ownFields(object);
+    if (content(status).equals(content(old)) && ownFields(updated).equals(shown)) {
       return;
     }
     if (inFlight.contains(name)) {
       retries.add(name);
     } else if (inFlight.size() < MAX_IN_FLIGHT) {
       inFlight.add(name);
-      sentShares.put(name, text(share));
-      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(share))
+      sentOwnFields.put(name, ownFields(updated));
+      handle.writes().updateStatus(KaiQueue.KIND, updated)
           .thenAcceptAsync(outcome -> finished(object, outcome), handle.schedulingExecutor());
     } else {
       waiting.add(name);
@@ -168,7 +172,36 @@ final class QueueStatusWriter {
   }
 
   private static List<Object> written(KaiQueue object) {
-    return List.of(content(requireNonNullElse(object.getStatus(), EMPTY)), text(object.fairShare()));
+    return List.of(content(requireNonNullElse(object.getStatus(), EMPTY)), ownFields(object));
+  }
+
+  private static String ownFields(KaiQueue object) {
+    return text(object.fairShare()) + text(object.summary());
+  }
+
+  /**
+   * Returns the figures for kubectl's columns. A column can only copy a field, and the resource lists do not suit it: they omit zeros, name
+   * each kind of GPU by itself, and have other units than the quotas beside them.
+   */
+  private static Map<String, Quantity> summary(QueueAmounts used, @Nullable QueueAmounts share) {
+    Map<String, Quantity> summary = new TreeMap<>();
+    for (QueueResource resource : QueueResource.values()) {
+      summary.put(resource.key() + "Used", inSpecUnit(used, resource));
+      if (share != null) {
+        summary.put(resource.key() + "Share", inSpecUnit(share, resource));
+      }
+    }
+    return summary;
+  }
+
+  private static Quantity inSpecUnit(QueueAmounts amounts, QueueResource resource) {
+    BigDecimal amount = amounts.get(resource);
+    BigDecimal rounded = switch (resource) {
+      case CPU -> amount;
+      case MEMORY -> amount.movePointLeft(6).setScale(0, RoundingMode.UP);
+      case GPU -> amount.setScale(2, RoundingMode.UP);
+    };
+    return new Quantity(rounded.stripTrailingZeros().toPlainString());
   }
 
   private void finished(KaiQueue base, WriteOutcome<KaiQueue> outcome) {
@@ -186,7 +219,7 @@ final class QueueStatusWriter {
       failing = false;
       return;
     }
-    sentShares.remove(name);
+    sentOwnFields.remove(name);
     retries.add(name);
     if (!failing && !(outcome instanceof WriteOutcome.Conflict)) {
       failing = true;

@@ -160,6 +160,15 @@ class FromKaiScenarioTest {
   }
 
   @Test
+  void aSchemaThatDropsTheSummaryCausesNoFurtherWrite() {
+    cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE)
+        .then(stage -> assertThat(queue(stage).summary()).containsEntry("cpuUsed", new Quantity("1000")))
+        .when("the field is dropped", stage -> stage.cluster().updateStatus(KaiQueue.KIND, queue(stage).withSummary(null)))
+        .after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(queue(stage).summary()).isNull()).run();
+  }
+
+  @Test
   void aQueueThatIsReplacedAgainAndAgainHasNoSecondWriter() {
     Scenario scenario = cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE);
     for (int i = 0; i < 6; i++) {

@@ -12,6 +12,7 @@ import io.berth.framework.resource.RequestRule;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Outcome;
 import io.berth.scenario.Scenario;
@@ -323,6 +324,18 @@ final class QueueCapacityScenarioTest {
           assertThat(status.conditions()).map(condition -> condition.type() + "=" + condition.status())
               .containsExactly("OverQuota=True", "Orphan=True");
         })
+        .run();
+  }
+
+  @Test
+  void theSummaryHasZerosAllKindsOfGpusAndTheUnitsOfQuotas() {
+    Scenario.withNodes(node("n").cpu("8").memory("8Gi").resource("amd.com/gpu", "4")).with(JOB, Q, KaiQueue.of("idle", ""))
+        .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true))).using(FairShare.NAME, FairShare.factory())
+        .running(in("job", "a", "1500m").memory("1Gi").request("amd.com/gpu", "3").on("n")).after(A_WHILE)
+        .then(stage -> assertThat(stage.cluster().get(KaiQueue.KIND, "", "q").summary())
+            .hasToString("{cpuShare=1500, cpuUsed=1500, gpuShare=3, gpuUsed=3, memoryShare=1074, memoryUsed=1074}"))
+        .then(stage -> assertThat(stage.cluster().get(KaiQueue.KIND, "", "idle").summary())
+            .hasToString("{cpuShare=0, cpuUsed=0, gpuShare=0, gpuUsed=0, memoryShare=0, memoryUsed=0}"))
         .run();
   }
 }
