@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Plays a generated trace for each of four departments on 32 nodes, in virtual time, and samples their CPU every minute. */
 public final class SharedDay implements FairShareObserver {
-  private static final Map<String, String> KAIS_RULES =
-      Map.of("reclaimPolicy", "kai", "defaultReclaimMinRuntime", "0s", "defaultPreemptMinRuntime", "0s");
   private static final int NODES = 32;
   /** The generated nodes have 1,000 Mi for each core; queues count in 10^6 bytes. */
   private static final double MEMORY_PER_CORE = 1048.576;
@@ -117,7 +115,7 @@ public final class SharedDay implements FairShareObserver {
     return DefaultProfile.profile().toBuilder().enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, handle -> {
           usage = handle.usage(pod -> pod.terminating() ? null : pod.namespace());
-          return ((FairShare) FairShare.factory(KAIS_RULES).create(handle)).observedBy(this);
+          return ((FairShare) FairShare.factory().create(handle)).observedBy(this);
         }).build();
   }
 
