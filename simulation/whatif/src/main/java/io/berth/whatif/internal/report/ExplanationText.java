@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.framework.Code;
 import io.berth.framework.internal.ControlCharacters;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
@@ -36,6 +37,9 @@ public final class ExplanationText {
     }
     if (!e.preFilter().isEmpty()) {
       out.append("  before any node: ").append(verdicts(e.preFilter())).append('\n');
+    }
+    if (e.nodeName() == null && e.nodes().stream().flatMap(node -> node.verdicts().stream()).anyMatch(ExplanationText::isError)) {
+      out.append("  A plugin's error on one node ends the attempt, even if the pod fits on another node.\n");
     }
     var nodes = new ArrayList<>(e.nodes());
     nodes.sort(Comparator.comparing((NodeExplanation n) -> !n.fits()).thenComparing(n -> -n.total()));
@@ -94,7 +98,14 @@ public final class ExplanationText {
     if (v.status().isSuccess()) {
       return v.plugin() + " ok";
     }
-    return v.status().isSkip() ? v.plugin() + " -" : v.plugin() + " NO (" + ControlCharacters.escapeLine(v.status().message()) + ")";
+    if (v.status().isSkip()) {
+      return v.plugin() + " -";
+    }
+    return v.plugin() + (isError(v) ? " ERROR (" : " NO (") + ControlCharacters.escapeLine(v.status().message()) + ")";
+  }
+
+  private static boolean isError(Verdict verdict) {
+    return verdict.status().code() == Code.ERROR;
   }
 
   public static String score(Score s) {
