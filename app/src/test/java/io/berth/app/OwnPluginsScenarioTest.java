@@ -63,6 +63,13 @@ final class OwnPluginsScenarioTest {
     }
   }
 
+  record FailsOnSmall(String name) implements FilterPlugin {
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return node.name().equals("small") ? Status.error("no meter") : Status.SUCCESS;
+    }
+  }
+
   record PreferSmall(String name) implements ScorePlugin {
     @Override
     public long score(CycleState state, PodInfo pod, NodeInfo node) {
@@ -104,13 +111,22 @@ final class OwnPluginsScenarioTest {
   }
 
   @Test
+  void anExplanationTellsAnErrorFromARejection() {
+    Berth berth = Berth.command(PluginRegistry.builtIn().plugin("Broken", handle -> new FailsOnSmall("Broken")));
+
+    assertThat(files.run(berth, "simulate cluster.yaml --explain web").out())
+        .contains("Broken ERROR (no meter)", "large: fits", "error on one node ends the attempt");
+    assertThat(files.run(avoiding("small", "large"), "simulate cluster.yaml --explain web").clean()).doesNotContain("ends the attempt");
+  }
+
+  @Test
   void argumentsReachThePluginAndErrorsNameTheirPath() {
     Berth berth = Berth.command(PluginRegistry.builtIn().plugin("Avoid", Avoid.Args.class, Avoid::new));
     files.withProfile("pluginConfig: [{name: Avoid, args: {kind: AvoidArgs, nodes: [large]}}]");
     assertThat(files.run(berth, CONFIGURED).clean()).containsPattern("web +small");
     files.withProfile("pluginConfig: [{name: Avoid, args: {nodes: [large, 7]}}]");
     assertThat(files.run(berth, CONFIGURED).refused()).contains("profiles[0].pluginConfig of Avoid: nodes[1]: 7 should be text");
-    assertThat(files.run(avoiding(), CONFIGURED).refused()).contains("nodes: unknown field");
+    assertThat(files.run(avoiding(), CONFIGURED).refused()).contains("nodes: unknown field; the plugin takes no arguments");
     assertThat(files.run(berth, "simulate cluster.yaml").refused()).contains("AvoidArgs: a required value is missing: nodes", "--config");
   }
 

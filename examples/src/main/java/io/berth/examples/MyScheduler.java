@@ -10,7 +10,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 
 /** The whole {@code berth} command with one more plugin, which keeps pods off nodes that have the label {@code maintenance}. */
-public final class MyScheduler implements FilterPlugin, NodeOnly { // NodeOnly lets the scheduler cache the results
+public final class MyScheduler implements FilterPlugin, NodeOnly { // NodeOnly: it ignores the pod, so results are cached
   @Override public String name() { return "Maintenance"; }
 
   @Override public Status filter(CycleState state, PodInfo pod, NodeInfo node) {

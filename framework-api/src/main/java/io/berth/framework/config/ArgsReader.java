@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,15 @@ public final class ArgsReader {
     for (ArgsReader reader : readers) {
       for (Object key : reader.values.keySet()) {
         if (!(key instanceof String name) || !reader.known.contains(name)) {
-          problems.add(reader.path(String.valueOf(key)), "unknown field; known: " + String.join(", ", reader.known));
+          problems.add(reader.path(String.valueOf(key)), "unknown field; " + reader.knownFields());
         }
       }
     }
     problems.throwIfAny(what);
+  }
+
+  private String knownFields() {
+    return known.equals(Set.of("apiVersion", "kind")) ? "the plugin takes no arguments" : "known: " + String.join(", ", known);
   }
 
   /** Returns whether the field has a value. */

@@ -6,6 +6,8 @@ import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.NodeChanges;
+import io.berth.framework.NodeOnly;
+import io.berth.framework.Plugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
@@ -299,8 +301,14 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
   private static void compare(FilterPlugin plugin, Map<Asked, Status> answers, Asked asked, Status answer) {
     Status before = answers.putIfAbsent(asked, answer);
     assertThat(before == null ? answer : before)
-        .as("the earlier answer of %s to %s; add what it depends on to filterSignature, or call handle.nodeChanges()", plugin.name(), asked)
+        .as("the earlier answer of %s to %s; %s", plugin.name(), asked, signatureAdvice(plugin, "filterSignature"))
         .isEqualTo(answer);
+  }
+
+  /** Returns the remedy for two different results that have equal signatures. */
+  static String signatureAdvice(Plugin plugin, String method) {
+    return (plugin instanceof NodeOnly ? "if it depends on the pod, replace NodeOnly with a " : "add what it depends on to ") + method
+        + ", or call handle.nodeChanges()";
   }
 
   private static Status filterEmptied(FilterPlugin plugin, CycleState copy, PodInfo pod, NodeInfo node) {

@@ -51,9 +51,12 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
   @Test
   void scoresAreFrom0To100() {
     onEachCase(
-        bench ->
-            assertThat(scores(bench.plugin(), randomPod(bench), bench.cache().list()).values())
-                .allSatisfy(score -> assertThat(score).isBetween(ScorePlugin.MIN_NODE_SCORE, ScorePlugin.MAX_NODE_SCORE)));
+        bench -> {
+          PodInfo pod = randomPod(bench);
+          scores(bench.plugin(), pod, bench.cache().list()).forEach((node, score) -> assertThat(score)
+              .as("the score of %s for pod %s on node %s; limit it, or add scoreExtensions", bench.plugin().name(), pod.key(), node)
+              .isBetween(ScorePlugin.MIN_NODE_SCORE, ScorePlugin.MAX_NODE_SCORE));
+        });
   }
 
   @Test
@@ -95,8 +98,8 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
     for (NodeInfo node : nodes) {
       long score = plugin.score(state, pod, node);
       assertThat(score)
-          .as("the raw score of %s for the signature %s; add what it depends on to scoreSignature, or call handle.nodeChanges()",
-              plugin.name(), signature)
+          .as("the raw score of %s for the signature %s; %s",
+              plugin.name(), signature, FilterContract.signatureAdvice(plugin, "scoreSignature"))
           .isEqualTo(earlier.computeIfAbsent(new Asked(signature, node, false), asked -> score));
     }
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
+import io.berth.framework.NodeOnly;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Lister;
@@ -53,6 +54,14 @@ final class WrongSignatureContractTest {
     }
   }
 
+  /** Reads the pod, which its marker denies. */
+  private record ByPod(String name) implements FilterPlugin, NodeOnly {
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return Status.unschedulable("no room for " + pod.name());
+    }
+  }
+
   private static List<Namespace> namespaces(RandomGenerator random) {
     return List.of(namespace("shop", "frozen", Boolean.toString(random.nextBoolean())));
   }
@@ -91,6 +100,20 @@ final class WrongSignatureContractTest {
   void aSignatureThatLeavesOutAnotherObjectFails() {
     assertThatThrownBy(() -> checkFilter(false)).hasStackTraceContaining("of Frozen").hasStackTraceContaining("filterSignature");
     assertThatThrownBy(() -> checkScore(false)).hasStackTraceContaining("of Frozen").hasStackTraceContaining("scoreSignature");
+  }
+
+  @Test
+  @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
+  void aNodeOnlyPluginThatReadsThePodIsToldToReplaceTheMarker() {
+    var contract = new FilterContract<ByPod>() {
+      @Override
+      protected ByPod create(Handle handle) {
+        return new ByPod("ByPod");
+      }
+    };
+
+    assertThatThrownBy(contract::whereItsSignaturesAreEqualSoAreItsAnswers)
+        .hasStackTraceContaining("replace NodeOnly with a filterSignature");
   }
 
   @Tag("slow")

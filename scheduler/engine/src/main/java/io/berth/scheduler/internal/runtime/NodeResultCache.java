@@ -58,7 +58,8 @@ public final class NodeResultCache implements NodeChanges.Listener {
     if (staleResults != null) {
       staleResults
           .accept(("plugin %s has a wrong %2$sSignature: for pod %3$s on node %4$s the cached result is %5$s, but %2$s returns %6$s. "
-              + "Add what the result depends on to the signature, or call handle.nodeChanges() when it changes")
+              + "Add what the result depends on to the signature, or call handle.nodeChanges() when it changes. "
+              + "If the result depends on the pod, the plugin must not implement NodeOnly")
               .formatted(plugin, method, pod.key(), node.name(), cached, fresh));
     }
   }
