@@ -114,8 +114,9 @@ final class OwnPluginsScenarioTest {
   void anExplanationTellsAnErrorFromARejection() {
     Berth berth = Berth.command(PluginRegistry.builtIn().plugin("Broken", handle -> new FailsOnSmall("Broken")));
 
-    assertThat(files.run(berth, "simulate cluster.yaml --explain web").out())
+    assertThat(files.run(berth, "simulate cluster.yaml --explain web --html page.html").out())
         .contains("Broken ERROR (no meter)", "large: fits", "error on one node ends the attempt");
+    assertThat(files.folder().resolve("page.html")).content().contains("error: no meter");
     assertThat(files.run(avoiding("small", "large"), "simulate cluster.yaml --explain web").clean()).doesNotContain("ends the attempt");
   }
 

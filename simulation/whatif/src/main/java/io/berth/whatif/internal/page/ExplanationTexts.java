@@ -1,5 +1,7 @@
 package io.berth.whatif.internal.page;
 
+import io.berth.framework.Code;
+import io.berth.framework.Status;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.whatif.internal.page.Explanations.Explained;
@@ -72,8 +74,12 @@ final class ExplanationTexts {
       }
       set.add(plugins.of(verdict.plugin()));
       var status = verdict.status();
-      set.add(status.isSuccess() ? 0 : status.isSkip() ? 1 : 2 + statuses.of(String.join(", ", status.reasons())));
+      set.add(status.isSuccess() ? 0 : status.isSkip() ? 1 : 2 + statuses.of(text(status)));
     }
     return verdictSets.of(set);
+  }
+
+  private static String text(Status status) {
+    return (status.code() == Code.ERROR ? "error: " : "") + String.join(", ", status.reasons());
   }
 }
