@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +50,9 @@ final class OtherWriters {
   }
 
   /** Records the version of a queue that the watch shows, and returns whether it completes a series of foreign writes. */
-  boolean completesSeries(String queue, String version, Object content, Instant now) {
+  boolean completesSeries(String queue, String version, Supplier<Object> content, Instant now) {
     Writes writes = byQueue.get(queue);
-    if (writes == null || writes.content == null || writes.content.equals(content) || writes.knownVersions.contains(version)) {
+    if (writes == null || writes.content == null || writes.knownVersions.contains(version) || writes.content.equals(content.get())) {
       return false;
     }
     writes.content = null; // each own write can be overwritten once

@@ -104,7 +104,8 @@ final class QueueStatusWriter {
     KaiQueue.Status old = requireNonNullElse(object.getStatus(), EMPTY);
     if (object.getStatus() == null) { // the queue was replaced as a whole; a controller leaves at least an empty status
       otherWriters.forget(name);
-    } else if (!inFlight.contains(name) && otherWriters.completesSeries(name, version(object), written(object), handle.timers().now())) {
+    } else if (!inFlight.contains(name)
+        && otherWriters.completesSeries(name, version(object), () -> written(object), handle.timers().now())) {
       yieldTo(object);
       return;
     }
@@ -114,19 +115,19 @@ final class QueueStatusWriter {
     }
     KaiQueue.Status status = status(queue, requireNonNullElse(old.conditions(), List.of()));
     QueueAmounts share = shares.get(name);
-    KaiQueue updated = object.withStatus(status)
-        .withFairShare(share == null ? null : share.toResourceList())
-        .withSummary(summary(tree.usage(name).allocated(), share));
+    Map<String, Quantity> fairShare = share == null ? null : share.toResourceList();
+    Map<String, Quantity> summary = summary(tree.usage(name).allocated(), share);
+    String ownFields = text(fairShare) + text(summary);
     String shown = object.summary() == null ? sentOwnFields.get(name) : ownFields(object);
-    if (content(status).equals(content(old)) && ownFields(updated).equals(shown)) {
+    if (ownFields.equals(shown) && content(status).equals(content(old))) {
       return;
     }
     if (inFlight.contains(name)) {
       retries.add(name);
     } else if (inFlight.size() < MAX_IN_FLIGHT) {
       inFlight.add(name);
-      sentOwnFields.put(name, ownFields(updated));
-      handle.writes().updateStatus(KaiQueue.KIND, updated)
+      sentOwnFields.put(name, ownFields);
+      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(fairShare).withSummary(summary))
           .thenAcceptAsync(outcome -> finished(object, outcome), handle.schedulingExecutor());
     } else {
       waiting.add(name);
