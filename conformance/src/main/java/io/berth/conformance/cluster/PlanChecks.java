@@ -125,7 +125,7 @@ public final class PlanChecks {
   /** The local search respects budgets, so a solver program proposes this plan. */
   private void forbidden() throws IOException, InterruptedException {
     Path answer = Files.writeString(berth.folder().resolve("answer.json"), "{\"plan\": null}");
-    String text = CONFIG.replace("maxMoves: 10", "solverCommand: [cat, '" + answer + "']");
+    String text = CONFIG + "          solverCommand: [cat, '" + answer + "']\n";
     try (BerthProcess process = start("forbidden.log", Files.writeString(berth.folder().resolve("forbidden.yaml"), text))) {
       NodePool pool = fragmented("forbidden", 0);
       var moves = pool.pods().stream()
