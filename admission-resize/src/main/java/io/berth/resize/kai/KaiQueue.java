@@ -174,14 +174,9 @@ public final class KaiQueue implements HasMetadata {
     return copy(spec, StoredStatus.of(other, fairShare(), summary()));
   }
 
-  /** Returns a copy with another {@link #fairShare}. A queue without a status has none. */
-  public KaiQueue withFairShare(@Nullable Map<String, Quantity> share) {
-    return copy(spec, StoredStatus.of(getStatus(), share, summary()));
-  }
-
-  /** Returns a copy with another {@link #summary}. A queue without a status has none. */
-  public KaiQueue withSummary(@Nullable Map<String, Quantity> figures) {
-    return copy(spec, StoredStatus.of(getStatus(), fairShare(), figures));
+  /** Returns a copy with another status, {@link #fairShare} and {@link #summary}. */
+  public KaiQueue withStatus(Status other, @Nullable Map<String, Quantity> fairShare, @Nullable Map<String, Quantity> summary) {
+    return copy(spec, StoredStatus.of(other, fairShare, summary));
   }
 
   private KaiQueue withShare(String resource, Share share) {

@@ -84,8 +84,8 @@ final class SchedulerQueuesTest {
 
   @Test
   void theFairShareAndTheSummaryAreFieldsOfTheStoredStatus() {
-    KaiQueue queue = KaiQueue.of("q", "").withStatus(new KaiQueue.Status(Map.of("cpu", new Quantity("1")), null, null, null, null))
-        .withFairShare(Map.of("nvidia.com/gpu", new Quantity("6"))).withSummary(Map.of("gpuUsed", new Quantity("0")));
+    KaiQueue queue = KaiQueue.of("q", "").withStatus(new KaiQueue.Status(Map.of("cpu", new Quantity("1")), null, null, null, null),
+        Map.of("nvidia.com/gpu", new Quantity("6")), Map.of("gpuUsed", new Quantity("0")));
 
     Map<?, ?> stored = ModelJson.shared().convertValue(queue, Map.class);
 

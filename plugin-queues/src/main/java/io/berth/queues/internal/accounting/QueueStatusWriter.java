@@ -127,7 +127,7 @@ final class QueueStatusWriter {
     } else if (inFlight.size() < MAX_IN_FLIGHT) {
       inFlight.add(name);
       sentOwnFields.put(name, ownFields);
-      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(fairShare).withSummary(summary))
+      handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status, fairShare, summary))
           .thenAcceptAsync(outcome -> finished(object, outcome), handle.schedulingExecutor());
     } else {
       waiting.add(name);

@@ -163,7 +163,8 @@ class FromKaiScenarioTest {
   void aSchemaThatDropsTheSummaryCausesNoFurtherWrite() {
     cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE)
         .then(stage -> assertThat(queue(stage).summary()).containsEntry("cpuUsed", new Quantity("1000")))
-        .when("the field is dropped", stage -> stage.cluster().updateStatus(KaiQueue.KIND, queue(stage).withSummary(null)))
+        .when("the field is dropped", stage -> stage.cluster().updateStatus(KaiQueue.KIND,
+            queue(stage).withStatus(requireNonNull(queue(stage).getStatus()), null, null)))
         .after(Duration.ofMinutes(2))
         .then(stage -> assertThat(queue(stage).summary()).isNull()).run();
   }
