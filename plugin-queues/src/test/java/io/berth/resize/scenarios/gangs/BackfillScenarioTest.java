@@ -371,6 +371,20 @@ class BackfillScenarioTest {
   }
 
   @Test
+  void aNewLeaderContinuesTheTurnOfAGangBeforeItsFirstCycle() {
+    cluster(nodes(2, 2)).with(group("g", 2)).running(job("a", 1).on("n0"), job("b", 2).on("n1")).arrives(gang("g", 2, 2)).after(DUE)
+        .when("the scheduler crashes", Stage::crashScheduler).arrives(job("small", 1)).when("another starts", Stage::startScheduler)
+        .after(SETTLE).then(waits("small", "held for gang default/g")).run();
+  }
+
+  @Test
+  void aNewLeaderGivesNoTurnToAJobThatIsYoungerThanAGang() {
+    cluster(nodes(4)).with(group("g", 2)).running(job("a", 1).on("n0")).when("the scheduler crashes", Stage::crashScheduler)
+        .arrives(gang("g", 2, 1)).after(GONE).arrives(job("large", 4)).after(DUE).when("another starts", Stage::startScheduler)
+        .after(SETTLE).then(bound("g", 2)).then(waits("large", "on node n0")).run();
+  }
+
+  @Test
   void aNewLeaderContinuesTheTurnOfAYoungerJob() {
     cluster(nodes(4, 2)).running(pod("service").cpu("1").on("n0"), job("a", 3).on("n0"), job("b", 1).on("n1")).arrives(job("old", 4))
         .after(GONE)
