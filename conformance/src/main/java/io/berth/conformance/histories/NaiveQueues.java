@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
-import io.berth.objects.internal.ObjectTimes;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Node;
@@ -293,7 +293,7 @@ final class NaiveQueues {
   /** Returns whether the pod is among the first bound pods of its group, or the group still lacks some. */
   private boolean isInMinimum(Pod pod) {
     List<String> first = bound.stream().filter(other -> !other.isMarkedForDeletion() && job(other).equals(job(pod)))
-        .sorted(Comparator.comparing((Pod other) -> ObjectTimes.boundAt(other).orElse(Instant.MIN))
+        .sorted(Comparator.comparing((Pod other) -> PodConditions.boundAt(other).orElse(Instant.MIN))
             .thenComparingLong(other -> reader.takes(other, "gpu")).thenComparingLong(other -> reader.takes(other, "cpu"))
             .thenComparingLong(other -> reader.takes(other, "memory")).thenComparing(other -> other.getMetadata().getName()))
         .limit(minMember(pod)).map(other -> other.getMetadata().getUid()).toList();

@@ -2,6 +2,8 @@ package io.berth.framework.internal;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,15 @@ public final class PodConditions {
 
   public static Optional<PodCondition> ifTrue(Pod pod, String type) {
     return Optional.ofNullable(find(pod, type)).filter(condition -> "True".equals(condition.getStatus()));
+  }
+
+  /** Returns when the pod was bound, by the API server's clock, unless that time is absent or invalid. */
+  public static Optional<Instant> boundAt(Pod pod) {
+    try {
+      return ifTrue(pod, "PodScheduled").map(PodCondition::getLastTransitionTime).map(Instant::parse);
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the message that a scheduler has written. */

@@ -1,6 +1,7 @@
 package io.berth.framework.model;
 
 import io.berth.framework.internal.LibraryVersions;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
@@ -61,6 +62,7 @@ public final class PodInfo {
   private @Nullable PreferredNodeAffinity preferredNodeAffinity;
   private @Nullable List<SpreadConstraint> spreadConstraints;
   private @Nullable List<String> images;
+  private @Nullable Instant boundAt;
 
   private PodInfo(Pod pod, PodResources resources) {
     ObjectMeta meta = pod.getMetadata() == null ? new ObjectMeta() : pod.getMetadata();
@@ -200,6 +202,16 @@ public final class PodInfo {
   /** When the kubelet took it on; {@code null} if none has. */
   public @Nullable Instant startTime() {
     return startTime;
+  }
+
+  /** Returns when it was bound, by the API server's clock, or {@code null} if its condition {@code PodScheduled} does not show that. */
+  public @Nullable Instant boundAt() {
+    Instant read = boundAt;
+    if (read == null) {
+      read = PodConditions.boundAt(pod).orElse(null);
+      boundAt = read;
+    }
+    return read;
   }
 
   /** What it takes, by the formula of the scheduler. */

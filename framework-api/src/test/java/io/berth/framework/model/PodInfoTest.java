@@ -13,9 +13,12 @@ import io.berth.framework.selector.PreferredNodeAffinity;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PodInfoTest {
 
@@ -44,6 +47,15 @@ class PodInfoTest {
     assertThat(info.startTime()).isEqualTo(Instant.parse("2026-01-01T01:02:03Z"));
     assertThat(info.resources().incoming().get(ResourceName.CPU)).isEqualTo(100);
     assertThat(info).hasToString("default/p on n1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, 2026-01-01T01:02:03Z, 2026-01-01T01:02:03Z", "False, 2026-01-01T01:02:03Z,", "True,,", "True, yesterday,"})
+  void readsTheTimeOfTheBindingFromItsCondition(String status, String time, Instant expected) {
+    Pod pod = new PodBuilder().withNewStatus().addNewCondition().withType("PodScheduled").withStatus(status).withLastTransitionTime(time)
+        .endCondition().endStatus().build();
+
+    assertThat(PodInfo.of(pod, any -> PodResources.NONE).boundAt()).isEqualTo(expected);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.ObjectTimes;
@@ -65,7 +66,7 @@ final class ReportedCheckpoints {
   }
 
   private boolean isPlausible(Instant checkpoint, Pod pod) {
-    Instant start = ObjectTimes.boundAt(pod)
+    Instant start = PodConditions.boundAt(pod)
         .or(() -> Optional.ofNullable(pod.getStatus()).flatMap(status -> ObjectTimes.parseTime(status.getStartTime())))
         .or(() -> ObjectTimes.creationOf(pod)).orElse(Instant.EPOCH);
     return !checkpoint.isBefore(start) && !checkpoint.isAfter(handle.timers().now().plus(CLOCK_TOLERANCE));

@@ -152,7 +152,7 @@ public final class RunningJobs {
     if (stored == null || stored.nodeName().isEmpty()) {
       return requireNonNullElse(pod.startTime(), now);
     }
-    return ObjectTimes.boundAt(stored.pod())
+    return Optional.ofNullable(stored.boundAt())
         .or(() -> Optional.ofNullable(pod.startTime()))
         .or(() -> ObjectTimes.creationOf(stored.pod())).orElse(Instant.EPOCH);
   }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectBounds;
-import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.queues.internal.accounting.PodsOnUnreachableNodes;
@@ -120,7 +119,7 @@ final class PodEnds {
   /** The kubelet sets the start time a moment after the binding. */
   private static Instant startOf(PodInfo pod, Instant now) {
     Instant start = pod.startTime();
-    return start != null ? start : ObjectTimes.boundAt(pod.pod()).orElse(now);
+    return start != null ? start : requireNonNullElse(pod.boundAt(), now);
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {

@@ -27,11 +27,6 @@ public final class ObjectTimes {
     return parseTime(object.getMetadata().getCreationTimestamp());
   }
 
-  /** Returns when the pod was bound. */
-  public static Optional<Instant> boundAt(Pod pod) {
-    return PodConditions.ifTrue(pod, "PodScheduled").flatMap(condition -> parseTime(condition.getLastTransitionTime()));
-  }
-
   /**
    * Returns when the pod began to terminate, if it has. Its deletion timestamp is later, at the end of the grace period. If that period was
    * bounded, only the condition of an eviction has the time.
