@@ -62,7 +62,7 @@ final class DryRun implements DryRunScheduler {
       parts.lifecycle().startPlugins(parts.health());
       plugins.start();
       engine.queue().recheckGates(); // only a pod that passes PreEnqueue can have room held
-      parts.thread().execute(onListed); // after the tasks that plugins have posted during the lists
+      parts.thread().execute(onListed); // after the tasks that plugins have posted as they started
     });
     scheduler.startStandby();
   }

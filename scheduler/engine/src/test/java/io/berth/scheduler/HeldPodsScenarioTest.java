@@ -149,18 +149,6 @@ class HeldPodsScenarioTest {
   }
 
   @Test
-  void aPodIsNotHeldForAnAnswerFromBeforeTheFirstListsWereComplete() {
-    harness = SchedulerHarness.unsynced(Plugins.profile(Profile.DEFAULT_SCHEDULER_NAME).enable("Quota", given -> quota()).build());
-    harness.given(node("n1").obj(), pod("p").obj()).advance(ofSeconds(1));
-    verdict = Status.SUCCESS;
-
-    harness.cluster.sink(ResourceKind.NODES).synced();
-    harness.cluster.sink(ResourceKind.PODS).synced();
-
-    assertThat(harness.run().nodeOf("p")).isEqualTo("n1");
-  }
-
-  @Test
   void conditionIsRewrittenWhenReasonOrPluginChange() {
     start(quota(), new Gate("Freeze", () -> Status.unresolvable("frozen")));
     harness.advance(ofSeconds(60));

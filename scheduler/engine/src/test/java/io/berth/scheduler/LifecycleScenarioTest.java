@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 final class LifecycleScenarioTest {
@@ -100,6 +101,19 @@ final class LifecycleScenarioTest {
     harness.time.run();
 
     assertThat(calls).containsExactly("close B", "close A");
+  }
+
+  @Test
+  void pluginsStartAfterTheTasksThatWerePostedDuringTheLists() {
+    var harness = SchedulerHarness.unsynced(pollers());
+    Executor thread = handles.get(0).schedulingExecutor();
+
+    thread.execute(() -> thread.execute(() -> calls.add("posted")));
+    harness.cluster.sink(ResourceKind.NODES).synced();
+    harness.cluster.sink(ResourceKind.PODS).synced();
+    harness.run();
+
+    assertThat(calls).containsExactly("posted", "start A", "start B");
   }
 
   @Test

@@ -93,13 +93,19 @@ public final class BackfillQueueView {
     return queues != null;
   }
 
-  /** Adds callbacks for edits of queues, for rounds of fair share, and for pods whose job changes. Call it once all plugins exist. */
-  void follow(Runnable onEdit, Runnable onRound, Consumer<PodInfo> onJobChange) {
+  /** Adds a callback for pods whose job changes. Call it once all plugins exist. */
+  void onJobChange(Consumer<PodInfo> callback) {
+    if (queues != null) {
+      queues.onJobChange(callback);
+    }
+  }
+
+  /** Adds callbacks for edits of queues and for rounds of fair share. Call it once all plugins exist. */
+  void follow(Runnable onEdit, Runnable onRound) {
     if (fairShare != null) {
       fairShare.afterEachRound(onRound);
     }
     if (queues != null) {
-      queues.onJobChange(onJobChange);
       queues.subscribe(new QueueListener() {
         @Override
         public void specChanged(String queue) {

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The RayJobs that delete their Ray cluster, or its workers, when they succeed. Only a RayJob's spec shows that, so RayJobs are watched from the first
- * question about a pod of one. Without the right to do so, none is known.
+ * The RayJobs that delete their Ray cluster, or its workers, when they succeed. Only a RayJob's spec shows that, so RayJobs are watched once a
+ * pod of one is known. Without the right to do so, none is known.
  */
 final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
   private static final ResourceKind<GenericKubernetesResource> KIND =
@@ -43,6 +43,7 @@ final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
     this.handle = handle;
     this.queues = queues;
     this.onChange = onChange;
+    queues.onJobChange(this::watchFor);
   }
 
   /** Returns whether the pod ends with its RayJob. */
@@ -51,16 +52,23 @@ final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
     if (annotations != null && annotations.containsKey(AnnotationKeys.CUSTOM_ENDS_WITH_JOB)) {
       return true; // a simulation has no RayJob above its pods
     }
-    OwnerRef owner = pod.labels().containsKey("ray.io/cluster") ? queues.topOwner(pod) : null;
-    if (owner == null || !owner.kind().equals(KIND.kind())) {
-      return false;
-    }
-    if (!watching) {
+    watchFor(pod); // the queues report no new owner of a pod that they do not count
+    ObjectKey job = jobOf(pod);
+    return job != null
+        && endingRoles.getOrDefault(job, Set.of()).contains("worker".equals(pod.labels().get("ray.io/node-type")) ? WORKERS : HEAD);
+  }
+
+  /** Opens the watch if the pod is a RayJob's. A new leader needs the list before its first question, when it continues the turns. */
+  void watchFor(PodInfo pod) {
+    if (!watching && jobOf(pod) != null) {
       watching = true;
       handle.watch(KIND.all(), this);
     }
-    return endingRoles.getOrDefault(new ObjectKey(pod.namespace(), owner.name()), Set.of())
-        .contains("worker".equals(pod.labels().get("ray.io/node-type")) ? WORKERS : HEAD);
+  }
+
+  private @Nullable ObjectKey jobOf(PodInfo pod) {
+    OwnerRef owner = pod.labels().containsKey("ray.io/cluster") ? queues.topOwner(pod) : null;
+    return owner != null && owner.kind().equals(KIND.kind()) ? new ObjectKey(pod.namespace(), owner.name()) : null;
   }
 
   private void set(GenericKubernetesResource job, Set<String> roles) {

@@ -142,6 +142,7 @@ final class PodEnds {
     if (!WatchedJobs.jobOf(pod).isEmpty()) {
       jobs.watch();
     }
+    rayJobs.watchFor(pod);
   }
 
   void podGone(PodInfo pod) {

@@ -305,7 +305,8 @@ final class Turns implements HeldRoom.TurnGiver {
     if (replicaHolds != null) {
       replicaHolds.takeOver();
     }
-    queues.follow(this::queuesEdited, this::sharesChanged, pod -> {
+    queues.follow(this::queuesEdited, this::sharesChanged);
+    queues.onJobChange(pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);
         reviewAfterPause(waiting.dueAt(pod));

@@ -45,7 +45,12 @@ import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.RecordingMetrics;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -54,6 +59,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -396,6 +402,34 @@ class BackfillScenarioTest {
 
   private static Scenario withQueues(NodeFixture... nodes) {
     return cluster(nodes).using(QueueCapacity.NAME, QueueCapacity.factory());
+  }
+
+  @Test
+  void aNewLeaderContinuesTheTurnOfAJobThatWaitsBehindARayJob() {
+    withQueues(nodes(4)).with(KaiQueue.of("q", "")).when("a RayJob runs", BackfillScenarioTest::runRayJob)
+        .arrives(in("q", job("large", 4))).after(DUE).then(waits("large", "room is held"))
+        .when("the scheduler crashes", Stage::crashScheduler).arrives(in("q", job("small", 1)))
+        .when("another starts", Stage::startScheduler).after(SETTLE).then(waits("small", "held for pod default/large")).run();
+  }
+
+  private static void runRayJob(Stage stage) {
+    HasMetadata job = createRayObject(stage, "RayJob", Map.of("shutdownAfterJobFinishes", true), List.of());
+    HasMetadata cluster = createRayObject(stage, "RayCluster", Map.of(), List.of(asController(job)));
+    Pod head = in("q", pod("head").cpu("2").label("ray.io/cluster", "r").on("n0")).obj();
+    stage.create(head.edit().editMetadata().withOwnerReferences(asController(cluster)).endMetadata().build());
+  }
+
+  private static HasMetadata createRayObject(Stage stage, String kind, Map<String, Object> spec, List<OwnerReference> owners) {
+    String plural = kind.toLowerCase(Locale.ROOT) + "s";
+    stage.cluster().register(new ResourceKind<>("ray.io", "v1", plural, kind, true, GenericKubernetesResource.class));
+    return stage.cluster().create(new GenericKubernetesResourceBuilder().withApiVersion("ray.io/v1").withKind(kind)
+        .withNewMetadata().withNamespace("default").withName("r").withOwnerReferences(owners).endMetadata()
+        .addToAdditionalProperties("spec", spec).build());
+  }
+
+  private static OwnerReference asController(HasMetadata owner) {
+    return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
+        .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true).build();
   }
 
   @Tag("slow")

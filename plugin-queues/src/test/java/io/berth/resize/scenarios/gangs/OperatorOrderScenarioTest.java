@@ -184,6 +184,18 @@ class OperatorOrderScenarioTest {
         .then(bound("b", 0)).run();
   }
 
+  @Test
+  void roomWhoseTimeIsOverCostsNoJobItsTurnAtARestart() {
+    Format format = Format.VOLCANO;
+    onCpus(5).using(Backfill.NAME, Backfill.factory()).kubelets(options -> options.withRunTime(pod -> Optional.empty()))
+        .with(application(format, "a"), application(format, "b")).running(pod("batch").cpu("2").restartPolicy("Never").on("n0"))
+        .arrives(format.member("a", "driver")).after(Duration.ofMinutes(6)).arrives(format.member("b", "driver"))
+        .after(Duration.ofMinutes(10))
+        .when("the scheduler crashes", Stage::crashScheduler).arrives(pod("small").cpu("2").restartPolicy("Never"))
+        .when("another starts", Stage::startScheduler).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("small")).isPendingBecause("held for", "default/b")).run();
+  }
+
   private static PodFixture[] running(int count, UnaryOperator<PodFixture> change) {
     return IntStream.range(0, count).mapToObj(i -> change.apply(pod("other-" + i).cpu("1").on("n0"))).toArray(PodFixture[]::new);
   }

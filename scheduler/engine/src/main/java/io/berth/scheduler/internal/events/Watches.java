@@ -282,21 +282,36 @@ public final class Watches {
       unreachable.ifPresentOrElse(
           failure -> LOG.warn("{}; retrying", failure.message()), () -> LOG.info("the API server is reachable again"));
     }
-    boolean wasSettled = settled;
-    settled = opened && states.stream().noneMatch(this::isAwaited) && extras.stream().noneMatch(ExtraWatch::isAwaited);
-    if (settled) {
+    if (!hasAllLists()) {
+      settled = false;
+    } else if (settled) {
       profiles.forEach(profile -> profile.update(states));
-      if (!wasSettled) {
-        onSettled.run();
-      }
+    } else {
+      thread.execute(this::settle);
     }
+  }
+
+  /**
+   * Runs after the tasks that were posted during the lists. Those release the first members of gangs, for example, and may open further
+   * watches. A new leader that did not wait for them would decide on a part of the cluster.
+   */
+  private void settle() {
+    if (!settled && !open.isEmpty() && hasAllLists()) {
+      settled = true;
+      update();
+      onSettled.run();
+    }
+  }
+
+  private boolean hasAllLists() {
+    return opened && states.stream().noneMatch(this::isAwaited) && extras.stream().noneMatch(ExtraWatch::isAwaited);
   }
 
   private boolean isAwaited(WatchState watch) {
     return watch.isPending() || (inGrace && watch.isSkipped());
   }
 
-  /** Returns whether every watch has delivered its first list or has been skipped. */
+  /** Returns whether every watch has delivered its first list or has been skipped, and the tasks posted until then have run. */
   public boolean isSettled() {
     return settled;
   }

@@ -257,9 +257,8 @@ final class Places {
     return true;
   }
 
-  /** Runs PreEnqueue again for the active and the gated pods, and moves those whose answer has changed. The others keep their order. */
-  void recheckGates(String event) {
-    List<QueuedPod> gated = pool.all().stream().filter(QueuedPod::gated).toList();
+  /** Moves the pods of the active queue that PreEnqueue now refuses into the pool. The others keep their order. */
+  void recheckActive(String event) {
     for (QueuedPod pod : active.sorted()) {
       checkGates(pod);
       if (pod.gated()) {
@@ -267,7 +266,6 @@ final class Places {
         addToPool(pod, event);
       }
     }
-    gated.forEach(pod -> moveToActive(pod, event, false));
   }
 
   /** Gates a pod of the pool if this plugin's PreEnqueue refuses it. */

@@ -112,9 +112,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
-  /** Runs PreEnqueue again for the pods that are active or gated. */
+  /** Runs PreEnqueue again for the pods in the active queue. */
   public void recheckGates() {
-    places.recheckGates(QueueEvents.UNSCHEDULED_POD_ADD.label());
+    places.recheckActive(QueueEvents.UNSCHEDULED_POD_ADD.label());
     settle();
   }
 

@@ -12,7 +12,6 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.services.internal.base.LivePods;
 import java.util.ArrayList;
@@ -227,13 +226,6 @@ public final class Takeover {
       return false;
     }
     PodWait wait = handle.podWait(pod.uid());
-    return wait != null && (!wait.isHeld() || awaitsOnlyWakeUp(pod, wait));
-  }
-
-  /** The members that were listed first are held for their siblings, and are released in a later task. */
-  private boolean awaitsOnlyWakeUp(PodInfo member, PodWait wait) {
-    PodGroupState gang = handle.podGroups().of(member);
-    return wait.holds().keySet().equals(Set.of(PodGroupSource.GANG_SCHEDULING)) && gang != null
-        && (gang.hasMinimum() || !gang.missingCore().isEmpty());
+    return wait != null && !wait.isHeld();
   }
 }
