@@ -141,6 +141,19 @@ class SchedulingBenchmarkTest {
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"workload\":\"" + name + "\"", "\"bound\":600", "\"warmups\":1");
   }
 
+  /** The benchmark's nodes have just joined, so queues ask after each pod whether a gang should keep them. */
+  @Tag("slow")
+  @Test
+  void aPodInAQueueAllocatesLittleMoreAmongTenTimesTheNewNodes() throws InterruptedException {
+    assertThat(kibPerPodInQueues(500)).isLessThan(2 * kibPerPodInQueues(50));
+  }
+
+  private double kibPerPodInQueues(int nodes) throws InterruptedException {
+    out.reset();
+    assertThat(run("queues", "--nodes", "" + nodes, "--pods", "500", "--warmups", "1")).isZero();
+    return new JsonMapper().readTree(out.toString(StandardCharsets.UTF_8)).get("kibPerPod").asDouble();
+  }
+
   static List<String> backlogs() {
     return Sweep.share(List.of("backlog-gpu-cluster", "gang-backlog-gpu-cluster", "backlog", "gang-backlog"));
   }

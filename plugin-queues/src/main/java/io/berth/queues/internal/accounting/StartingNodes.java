@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.resize.queues.QueueAccounting;
 import io.fabric8.kubernetes.api.model.Node;
@@ -43,7 +44,8 @@ public final class StartingNodes {
 
   private enum Stage { REGISTERED, OPEN, OFFERS_GPUS }
 
-  private record Entry(Node node, Type type, Stage stage) {}
+  /** Holds all that is read from the node, since each review visits every entry. */
+  private record Entry(Node node, Type type, Stage stage, Instant created, boolean mayBeStarting, boolean isMarkedForGpus) {}
 
   /** A value that is equal for the nodes of one pool, before and after their start. */
   private record Type(String instanceType, long milliCpus) {
@@ -71,7 +73,9 @@ public final class StartingNodes {
   void nodeChanged(Node node, boolean exists) {
     String name = node.getMetadata().getName();
     Entry known = young.remove(name);
-    if (!exists || !NodeStates.isYoung(node, handle.timers().now())) {
+    Instant now = handle.timers().now();
+    Instant created = ObjectTimes.creationOf(node).orElse(Instant.MIN);
+    if (!exists || !NodeStates.isYoung(created, now)) {
       finished.remove(name);
       return;
     }
@@ -83,7 +87,8 @@ public final class StartingNodes {
     if (reached == Stage.OFFERS_GPUS) {
       finished.add(name);
     } else {
-      young.put(name, new Entry(node, Type.of(NodeInfo.of(node)), reached));
+      young.put(name, new Entry(node, Type.of(NodeInfo.of(node)), reached, created, NodeStates.mayBeStarting(node, now),
+          NodeStates.isMarkedForGpus(node)));
     }
     if (onStart != null && reached != before && handle.planning().isSynced()) {
       onStart.accept(name);
@@ -134,12 +139,12 @@ public final class StartingNodes {
 
   private Stream<Entry> unfinished() {
     Instant now = handle.timers().now();
-    young.values().removeIf(entry -> !NodeStates.isYoung(entry.node, now));
-    return young.values().stream().filter(entry -> NodeStates.mayBeStarting(entry.node, now));
+    young.values().removeIf(entry -> !NodeStates.isYoung(entry.created, now));
+    return young.values().stream().filter(Entry::mayBeStarting);
   }
 
   private boolean awaitsGpus(Entry entry, Set<Type> withGpus) {
-    return gpusOf(entry.node) == 0 && (withGpus.contains(entry.type) || NodeStates.isMarkedForGpus(entry.node));
+    return (entry.isMarkedForGpus || withGpus.contains(entry.type)) && gpusOf(entry.node) == 0;
   }
 
   private static NodeInfo expected(Node starting, Map<String, String> labelsOfType) {

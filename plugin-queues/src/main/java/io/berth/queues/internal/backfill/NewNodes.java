@@ -91,6 +91,9 @@ final class NewNodes {
   /** By the name of the gang. */
   private final Map<String, Kept> kept = new LinkedHashMap<>();
 
+  /** The new nodes at the last review, or none if no node was starting then. A review follows each change of a node. */
+  private List<NodeInfo> nodesToHold = List.of();
+
   /** The names of the gangs that were first in their lines at the last review, and the lines whose pods have got new nodes since. */
   private Set<String> firstGangs = Set.of();
   private final Set<String> advancedLines = new LinkedHashSet<>();
@@ -144,7 +147,8 @@ final class NewNodes {
   }
 
   private void forgetOldNodes() {
-    newUntil.values().removeIf(until -> !until.isAfter(handle.timers().now()));
+    Instant now = handle.timers().now();
+    newUntil.values().removeIf(until -> !until.isAfter(now));
   }
 
   /** Returns whether a review may have anything to do. */
@@ -185,6 +189,7 @@ final class NewNodes {
 
   void review() {
     forgetOldNodes();
+    nodesToHold = findNodesToHold();
     List<List<WaitingJob>> lines = firstGangsOf(queue -> true);
     firstGangs = lines.stream().flatMap(List::stream).map(WaitingJob::name).collect(Collectors.toSet());
     advancedLines.clear();
@@ -214,13 +219,16 @@ final class NewNodes {
     }
   }
 
-  /** Returns the first gangs of these queues, or nothing if no node is starting for them. */
-  private List<List<WaitingJob>> firstGangsOf(Predicate<String> amongQueues) {
+  private List<NodeInfo> findNodesToHold() {
     Snapshot snapshot = handle.planning().currentSnapshot();
     newUntil.keySet().removeIf(node -> snapshot.node(node) == null);
     List<NodeInfo> nodes = newUntil.keySet().stream().map(node -> requireNonNull(snapshot.node(node))).toList();
-    boolean isWorthIt = !nodes.isEmpty() && (!kept.isEmpty() || accounts.starting().areAnyBeside(nodes));
-    return isWorthIt ? waiting.lines(amongQueues).stream().map(line -> firstGangsOf(line, nodes)).toList() : List.of();
+    return !nodes.isEmpty() && (!kept.isEmpty() || accounts.starting().areAnyBeside(nodes)) ? nodes : List.of();
+  }
+
+  /** Returns the first gangs of these queues, or nothing if no node is starting for them. */
+  private List<List<WaitingJob>> firstGangsOf(Predicate<String> amongQueues) {
+    return nodesToHold.isEmpty() ? List.of() : waiting.lines(amongQueues).stream().map(line -> firstGangsOf(line, nodesToHold)).toList();
   }
 
   /**

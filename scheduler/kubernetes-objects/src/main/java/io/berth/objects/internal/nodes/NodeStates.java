@@ -94,13 +94,14 @@ public final class NodeStates {
     return isCordoned(node) || isLeaving(node) || hasFailed(node);
   }
 
-  public static boolean isYoung(Node node, Instant now) {
-    return ObjectTimes.creationOf(node).filter(now.minus(LONGEST_START)::isBefore).isPresent();
+  /** Returns whether a node that was created at this time may still be starting. */
+  public static boolean isYoung(Instant created, Instant now) {
+    return now.minus(LONGEST_START).isBefore(created);
   }
 
   /** Returns whether the node is young, and nothing shows that its start has been given up. */
   public static boolean mayBeStarting(Node node, Instant now) {
-    return isYoung(node, now) && !isCordoned(node) && !isUnreachable(node) && !isLeaving(node);
+    return isYoung(ObjectTimes.creationOf(node).orElse(Instant.MIN), now) && !isCordoned(node) && !isUnreachable(node) && !isLeaving(node);
   }
 
   private static boolean endsWithStart(NodeCondition condition) {
