@@ -44,7 +44,7 @@ public final class StartingNodes {
 
   private enum Stage { REGISTERED, OPEN, OFFERS_GPUS }
 
-  /** Holds all that is read from the node, since each review visits every entry. */
+  /** The last three fields are read from the node once, since a search for starting nodes visits every entry. */
   private record Entry(Node node, Type type, Stage stage, Instant created, boolean mayBeStarting, boolean isMarkedForGpus) {}
 
   /** A value that is equal for the nodes of one pool, before and after their start. */

@@ -91,7 +91,7 @@ final class NewNodes {
   /** By the name of the gang. */
   private final Map<String, Kept> kept = new LinkedHashMap<>();
 
-  /** The new nodes at the last review, or none if no node was starting then. A review follows each change of a node. */
+  /** The new nodes at the last review, or none if no node was starting or held then. A node that changes causes a review. */
   private List<NodeInfo> nodesToHold = List.of();
 
   /** The names of the gangs that were first in their lines at the last review, and the lines whose pods have got new nodes since. */
@@ -123,8 +123,10 @@ final class NewNodes {
     });
     BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
     StoredState state = services.storedState;
-    state.add("newNodes", Stored.class, this::save,
-        entries -> entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until))));
+    state.add("newNodes", Stored.class, this::save, entries -> {
+      entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until)));
+      hasHoldChanged |= !entries.isEmpty(); // the state may be read after the first review
+    });
   }
 
   /** A broken gang keeps its survivors for the same reason for which a waiting gang keeps its first new node. */
@@ -226,7 +228,7 @@ final class NewNodes {
     return !nodes.isEmpty() && (!kept.isEmpty() || accounts.starting().areAnyBeside(nodes)) ? nodes : List.of();
   }
 
-  /** Returns the first gangs of these queues, or nothing if no node is starting for them. */
+  /** Returns the first gangs of these queues, or nothing if there are no nodes to hold. */
   private List<List<WaitingJob>> firstGangsOf(Predicate<String> amongQueues) {
     return nodesToHold.isEmpty() ? List.of() : waiting.lines(amongQueues).stream().map(line -> firstGangsOf(line, nodesToHold)).toList();
   }
