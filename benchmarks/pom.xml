@@ -10,6 +10,8 @@
   <name>Berth benchmarks</name>
   <description>JMH benchmarks and comparisons.</description>
   <properties>
+    <!-- JMH generates its runners with an annotation processor. -->
+    <maven.compiler.proc>full</maven.compiler.proc>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <berth.module.name>io.berth.benchmarks</berth.module.name>

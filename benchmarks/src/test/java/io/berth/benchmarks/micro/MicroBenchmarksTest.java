@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Snapshot;
 import io.berth.resize.queues.QueueResource;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MicroBenchmarksTest {
+  @Test
+  void theBuildListsTheBenchmarksForJmh() {
+    assertThat(Path.of("target/classes/META-INF/BenchmarkList")).content().contains(FilterBenchmark.class.getName());
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"basic, 50, 50", "spread, 1, 50", "antiaffinity, 30, 30"})
