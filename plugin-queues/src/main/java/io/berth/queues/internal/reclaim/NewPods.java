@@ -52,6 +52,11 @@ final class NewPods {
     }
   }
 
+  /** Lets another division stand for that of a delay which is under way, so that there is at most one in a second. */
+  void dividedElsewhere() {
+    hasDivided |= cyclesToCome > 0;
+  }
+
   /** Must be called when a round begins. Returns whether the shares were divided during its delay. */
   boolean endWait() {
     boolean divided = hasDivided;

@@ -375,6 +375,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
   public void ensureDivided() {
     if (!divided && handle.planning().isSynced()) {
       ticker.startPeriod();
+      newPods.dividedElsewhere();
       divide(handle.timers().now());
     }
   }
