@@ -52,7 +52,10 @@ final class NewPods {
     }
   }
 
-  /** Lets another division stand for that of a delay which is under way, so that there is at most one in a second. */
+  /**
+   * Lets another division stand for that of a delay which is under way, so that there is at most one in a second. If it lacks a claim, the
+   * round waits for the next one.
+   */
   void dividedElsewhere() {
     hasDivided |= cyclesToCome > 0;
   }
