@@ -1,5 +1,14 @@
 package io.berth.resize.scenarios.gangs;
 
+import static io.berth.resize.scenarios.gangs.BackfillStories.DUE;
+import static io.berth.resize.scenarios.gangs.BackfillStories.GONE;
+import static io.berth.resize.scenarios.gangs.BackfillStories.cluster;
+import static io.berth.resize.scenarios.gangs.BackfillStories.ends;
+import static io.berth.resize.scenarios.gangs.BackfillStories.gang;
+import static io.berth.resize.scenarios.gangs.BackfillStories.in;
+import static io.berth.resize.scenarios.gangs.BackfillStories.job;
+import static io.berth.resize.scenarios.gangs.BackfillStories.waits;
+import static io.berth.resize.scenarios.gangs.BackfillStories.withQueues;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.RACK;
 import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
@@ -9,7 +18,6 @@ import static io.berth.scenario.internal.gangs.Gangs.group;
 import static io.berth.scenario.internal.gangs.Gangs.members;
 import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.scenario.internal.gangs.Gangs.racks;
-import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.AffinityKind.REQUIRED;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -33,7 +41,6 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
@@ -45,12 +52,7 @@ import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.RecordingMetrics;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -59,9 +61,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -74,41 +74,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BackfillScenarioTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-  private static final Duration DUE = Duration.ofMinutes(6);
-  private static final Duration GONE = Duration.ofMinutes(1);
-
-  private static Scenario cluster(NodeFixture... nodes) {
-    return upstream(nodes).using(Backfill.NAME, Backfill.factory()).kubelets(
-        options -> options.withTerminationDelay(Duration.ZERO).withRunTime(pod -> Optional.empty()));
-  }
-
-  /** Returns a pod that ends at an unknown time. */
-  private static PodFixture job(String name, int cpus) {
-    return pod(name).cpu("" + cpus).restartPolicy("Never");
-  }
 
   private static Pod ending(PodFixture pod, int minutes) {
     return pod.terminationGracePeriodSeconds(30).obj().edit().editSpec().withActiveDeadlineSeconds(60L * minutes).endSpec().build();
   }
 
-  private static PodFixture[] gang(String name, int count, int cpus) {
-    return members(name, count, (pod, i) -> pod.cpu("" + cpus).restartPolicy("Never"));
-  }
-
-  private static PodFixture in(String queue, PodFixture pod) {
-    return pod.label("kai.scheduler/queue", queue);
-  }
-
-  private static Consumer<Stage> waits(String pod, String... words) {
-    return stage -> assertThat(stage.pod(pod)).isPendingBecause(words);
-  }
-
   private static Consumer<Stage> runs(String pod) {
     return stage -> assertThat(stage.pod(pod)).isScheduled();
-  }
-
-  private static Consumer<Stage> ends(String... pods) {
-    return stage -> Stream.of(pods).forEach(stage::delete);
   }
 
   /** A user's plugin that lets two licensed pods run in the whole cluster. */
@@ -367,69 +339,6 @@ class BackfillScenarioTest {
     cluster(nodes(4, 1)).running(job("a", 2).priority(5).on("n0"), job("low", 1).on("n1")).arrives(job("large", 4).priority(5)).after(DUE)
         .arrives(job("small", 1).priority(5)).after(GONE).then(evicted("low")).then(stage -> assertThat(stage.pod("small")).isOn("n1"))
         .run();
-  }
-
-  @Test
-  void aNewLeaderHoldsTheSameRoomBeforeItsFirstCycle() {
-    cluster(nodes(2, 2)).running(job("a", 1).on("n0"), job("b", 2).on("n1")).arrives(job("large", 2)).after(DUE)
-        .when("the scheduler crashes", Stage::crashScheduler).arrives(job("small", 1)).when("another starts", Stage::startScheduler)
-        .after(SETTLE).then(waits("small", "held for pod default/large")).then(waits("large", "on node n0")).run();
-  }
-
-  @Test
-  void aNewLeaderContinuesTheTurnOfAGangBeforeItsFirstCycle() {
-    cluster(nodes(2, 2)).with(group("g", 2)).running(job("a", 1).on("n0"), job("b", 2).on("n1")).arrives(gang("g", 2, 2)).after(DUE)
-        .when("the scheduler crashes", Stage::crashScheduler).arrives(job("small", 1)).when("another starts", Stage::startScheduler)
-        .after(SETTLE).then(waits("small", "held for gang default/g")).run();
-  }
-
-  @Test
-  void aNewLeaderGivesNoTurnToAJobThatIsYoungerThanAGang() {
-    cluster(nodes(4)).with(group("g", 2)).running(job("a", 1).on("n0")).when("the scheduler crashes", Stage::crashScheduler)
-        .arrives(gang("g", 2, 1)).after(GONE).arrives(job("large", 4)).after(DUE).when("another starts", Stage::startScheduler)
-        .after(SETTLE).then(bound("g", 2)).then(waits("large", "on node n0")).run();
-  }
-
-  @Test
-  void aNewLeaderContinuesTheTurnOfAYoungerJob() {
-    cluster(nodes(4, 2)).running(pod("service").cpu("1").on("n0"), job("a", 3).on("n0"), job("b", 1).on("n1")).arrives(job("old", 4))
-        .after(GONE)
-        .arrives(job("young", 2)).after(DUE).then(waits("young", "room is held"))
-        .when("the older job could start one day", ends("service")).after(GONE)
-        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(SETTLE)
-        .then(waits("young", "room is held")).run();
-  }
-
-  private static Scenario withQueues(NodeFixture... nodes) {
-    return cluster(nodes).using(QueueCapacity.NAME, QueueCapacity.factory());
-  }
-
-  @Test
-  void aNewLeaderContinuesTheTurnOfAJobThatWaitsBehindARayJob() {
-    withQueues(nodes(4)).with(KaiQueue.of("q", "")).when("a RayJob runs", BackfillScenarioTest::runRayJob)
-        .arrives(in("q", job("large", 4))).after(DUE).then(waits("large", "room is held"))
-        .when("the scheduler crashes", Stage::crashScheduler).arrives(in("q", job("small", 1)))
-        .when("another starts", Stage::startScheduler).after(SETTLE).then(waits("small", "held for pod default/large")).run();
-  }
-
-  private static void runRayJob(Stage stage) {
-    HasMetadata job = createRayObject(stage, "RayJob", Map.of("shutdownAfterJobFinishes", true), List.of());
-    HasMetadata cluster = createRayObject(stage, "RayCluster", Map.of(), List.of(asController(job)));
-    Pod head = in("q", pod("head").cpu("2").label("ray.io/cluster", "r").on("n0")).obj();
-    stage.create(head.edit().editMetadata().withOwnerReferences(asController(cluster)).endMetadata().build());
-  }
-
-  private static HasMetadata createRayObject(Stage stage, String kind, Map<String, Object> spec, List<OwnerReference> owners) {
-    String plural = kind.toLowerCase(Locale.ROOT) + "s";
-    stage.cluster().register(new ResourceKind<>("ray.io", "v1", plural, kind, true, GenericKubernetesResource.class));
-    return stage.cluster().create(new GenericKubernetesResourceBuilder().withApiVersion("ray.io/v1").withKind(kind)
-        .withNewMetadata().withNamespace("default").withName("r").withOwnerReferences(owners).endMetadata()
-        .addToAdditionalProperties("spec", spec).build());
-  }
-
-  private static OwnerReference asController(HasMetadata owner) {
-    return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-        .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true).build();
   }
 
   @Tag("slow")
