@@ -167,6 +167,9 @@ final class NewNodes {
 
   /** Returns whether the next cycle must wait for a review, because a hold is outdated or another gang has become first in its line. */
   boolean takeUrgentChange() {
+    if (!hasHoldChanged && nodesToHold.isEmpty() && held.shortcutCheck().isOn()) {
+      held.shortcutCheck().expectSame("the number of new nodes to hold", 0, () -> findNodesToHold().size());
+    }
     boolean hasNewFirst = !advancedLines.isEmpty()
         && firstGangsOf(advancedLines::contains).stream().flatMap(List::stream).anyMatch(job -> !firstGangs.contains(job.name()));
     advancedLines.clear();
@@ -191,6 +194,7 @@ final class NewNodes {
 
   void review() {
     forgetOldNodes();
+    newUntil.keySet().removeIf(node -> handle.planning().currentSnapshot().node(node) == null);
     nodesToHold = findNodesToHold();
     List<List<WaitingJob>> lines = firstGangsOf(queue -> true);
     firstGangs = lines.stream().flatMap(List::stream).map(WaitingJob::name).collect(Collectors.toSet());
@@ -223,8 +227,7 @@ final class NewNodes {
 
   private List<NodeInfo> findNodesToHold() {
     Snapshot snapshot = handle.planning().currentSnapshot();
-    newUntil.keySet().removeIf(node -> snapshot.node(node) == null);
-    List<NodeInfo> nodes = newUntil.keySet().stream().map(node -> requireNonNull(snapshot.node(node))).toList();
+    List<NodeInfo> nodes = newUntil.keySet().stream().flatMap(node -> Stream.ofNullable(snapshot.node(node))).toList();
     return !nodes.isEmpty() && (!kept.isEmpty() || accounts.starting().areAnyBeside(nodes)) ? nodes : List.of();
   }
 

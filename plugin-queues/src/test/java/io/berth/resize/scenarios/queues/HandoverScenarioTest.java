@@ -410,6 +410,28 @@ final class HandoverScenarioTest {
     assertThat(metrics.value("queue_gpu_usage", "guest")).isCloseTo(jobEnds ? 0.2 : 0.4, within(0.02));
   }
 
+  @Test
+  void aLateReadKeepsAGangsNewNodeAgain() {
+    backfill.put("newNodeHold", "10m");
+    cluster.createAll(List.of(queue("owner", "", 2), KaiPodGroup.of("default", "gang", "owner").withMinMember(2)));
+    lead();
+    add(member("g0"), member("g1"));
+    cluster.createAll(List.of(node("starting").cpu("8").obj(), node("started").cpu("8").resource(GPU, "1").obj()));
+    time.advance(SETTLE);
+    kill();
+    failsReads = true;
+    lead();
+    time.advance(Duration.ofSeconds(10));
+    add(in("owner", "huge", 2));
+    failsReads = false;
+    time.advance(ofMinutes(6)); // "huge" is retried after five minutes, with no event that would cause a review
+
+    add(in("owner", "small", 1));
+    assertThat(running()).isEmpty();
+    time.advance(ofMinutes(4));
+    assertThat(running()).containsExactly("small");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aReclaimBeforeALateReadStillProtectsItsVictimsReplacement(boolean withStandby) {
