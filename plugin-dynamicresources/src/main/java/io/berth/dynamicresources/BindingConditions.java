@@ -2,7 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
-import io.berth.objects.internal.ObjectTimes;
+import io.berth.framework.internal.Timestamps;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocatedDeviceStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
@@ -126,7 +126,7 @@ final class BindingConditions {
       return null;
     }
     String since = allocation.result().getAllocationTimestamp();
-    return ObjectTimes.parseTime(since).map(start -> start.plus(timeout)).orElse(null); // no API server lets an invalid time in
+    return Timestamps.parse(since).map(start -> start.plus(timeout)).orElse(null); // no API server lets an invalid time in
   }
 
   /** Whether the claim's time for binding has passed. */

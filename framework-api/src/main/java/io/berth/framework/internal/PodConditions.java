@@ -3,7 +3,6 @@ package io.berth.framework.internal;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +27,7 @@ public final class PodConditions {
 
   /** Returns when the pod was bound, by the API server's clock, unless that time is absent or invalid. */
   public static Optional<Instant> boundAt(Pod pod) {
-    try {
-      return ifTrue(pod, "PodScheduled").map(PodCondition::getLastTransitionTime).map(Instant::parse);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+    return ifTrue(pod, "PodScheduled").map(PodCondition::getLastTransitionTime).flatMap(Timestamps::parse);
   }
 
   /** Returns the message that a scheduler has written. */

@@ -3,8 +3,8 @@ package io.berth.opsche.snapshot.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
-import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.objects.internal.workloads.ReplicaNames;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -80,7 +80,7 @@ public final class OrderedSets {
     Instant latest = Instant.MIN;
     for (PodInfo member = set.get(first); member != null && isReady(member); member = set.get(first + times.size())) {
       Instant available = minReadySeconds == 0 ? Instant.MIN : PodConditions.ifTrue(member.pod(), "Ready")
-          .flatMap(ready -> ObjectTimes.parseTime(ready.getLastTransitionTime())).orElse(Instant.MIN).plusSeconds(minReadySeconds);
+          .flatMap(ready -> Timestamps.parse(ready.getLastTransitionTime())).orElse(Instant.MIN).plusSeconds(minReadySeconds);
       latest = Collections.max(List.of(latest, available));
       times.put(first + times.size(), latest);
     }

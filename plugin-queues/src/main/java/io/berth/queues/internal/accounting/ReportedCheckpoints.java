@@ -6,6 +6,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.ObjectTimes;
@@ -67,7 +68,7 @@ final class ReportedCheckpoints {
 
   private boolean isPlausible(Instant checkpoint, Pod pod) {
     Instant start = PodConditions.boundAt(pod)
-        .or(() -> Optional.ofNullable(pod.getStatus()).flatMap(status -> ObjectTimes.parseTime(status.getStartTime())))
+        .or(() -> Optional.ofNullable(pod.getStatus()).flatMap(status -> Timestamps.parse(status.getStartTime())))
         .or(() -> ObjectTimes.creationOf(pod)).orElse(Instant.EPOCH);
     return !checkpoint.isBefore(start) && !checkpoint.isAfter(handle.timers().now().plus(CLOCK_TOLERANCE));
   }

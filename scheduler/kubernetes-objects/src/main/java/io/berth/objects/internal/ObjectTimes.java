@@ -3,14 +3,13 @@ package io.berth.objects.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the times in an object's fields, which are by the API server's clock. */
 public final class ObjectTimes {
@@ -24,7 +23,7 @@ public final class ObjectTimes {
 
   /** Returns the object's creation timestamp, if it has a valid one. */
   public static Optional<Instant> creationOf(HasMetadata object) {
-    return parseTime(object.getMetadata().getCreationTimestamp());
+    return Timestamps.parse(object.getMetadata().getCreationTimestamp());
   }
 
   /**
@@ -36,23 +35,14 @@ public final class ObjectTimes {
     long grace = requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L);
     if (ObjectBounds.isEndless(grace)) {
       return Optional.ofNullable(PodConditions.find(pod, "DisruptionTarget")).filter(eviction -> "True".equals(eviction.getStatus()))
-          .flatMap(eviction -> parseTime(eviction.getLastTransitionTime()));
+          .flatMap(eviction -> Timestamps.parse(eviction.getLastTransitionTime()));
     }
-    return parseTime(meta.getDeletionTimestamp()).map(end -> end.minusSeconds(grace));
+    return Timestamps.parse(meta.getDeletionTimestamp()).map(end -> end.minusSeconds(grace));
   }
 
   /** Returns the time in the pod's annotation for its last checkpoint. A tenant writes it, so it may be any time. */
   public static Optional<Instant> lastCheckpointOf(Pod pod) {
     return Optional.ofNullable(pod.getMetadata().getAnnotations()).map(all -> all.get(AnnotationKeys.LAST_CHECKPOINT))
-        .filter(text -> text.length() <= LONGEST_TIME).flatMap(ObjectTimes::parseTime);
-  }
-
-  /** Returns the time in a field of an object, unless it is absent or invalid. */
-  public static Optional<Instant> parseTime(@Nullable String text) {
-    try {
-      return Optional.ofNullable(text).map(Instant::parse);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+        .filter(text -> text.length() <= LONGEST_TIME).flatMap(Timestamps::parse);
   }
 }

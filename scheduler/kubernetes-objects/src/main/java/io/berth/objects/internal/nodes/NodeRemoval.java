@@ -3,8 +3,8 @@ package io.berth.objects.internal.nodes;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.GoDurations;
+import io.berth.framework.internal.Timestamps;
 import io.berth.objects.internal.AnnotationKeys;
-import io.berth.objects.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -61,7 +61,7 @@ public enum NodeRemoval {
       return Instant.MIN;
     }
     String start = pod.getStatus() == null ? null : pod.getStatus().getStartTime();
-    return ObjectTimes.parseTime(start).map(time -> time.plus(period)).orElse(Instant.MAX);
+    return Timestamps.parse(start).map(time -> time.plus(period)).orElse(Instant.MAX);
   }
 
   private static String annotation(Pod pod, String key) {

@@ -1,5 +1,6 @@
 package io.berth.objects.internal.nodes;
 
+import io.berth.framework.internal.Timestamps;
 import io.berth.objects.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
@@ -68,7 +69,7 @@ public final class NodeStates {
   /** Returns since when the node is unreachable, if its condition says so. */
   public static Optional<Instant> unreachableSince(Node node) {
     return conditions(node).filter(NodeStates::isSilence).findAny()
-        .flatMap(condition -> ObjectTimes.parseTime(condition.getLastTransitionTime()));
+        .flatMap(condition -> Timestamps.parse(condition.getLastTransitionTime()));
   }
 
   private static boolean isSilence(NodeCondition condition) {

@@ -3,10 +3,10 @@ package io.berth.objects.internal.workloads;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.ObjectBounds;
-import io.berth.objects.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
@@ -127,6 +127,6 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   private static Instant deadline(JobStatus status, @Nullable Long seconds) {
     return seconds == null || ObjectBounds.isEndless(seconds)
         ? Instant.MAX
-        : ObjectTimes.parseTime(status.getStartTime()).map(start -> start.plusSeconds(Math.max(0, seconds))).orElse(Instant.MAX);
+        : Timestamps.parse(status.getStartTime()).map(start -> start.plusSeconds(Math.max(0, seconds))).orElse(Instant.MAX);
   }
 }

@@ -3,9 +3,9 @@ package io.berth.services.internal.gangs;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
-import io.berth.objects.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -39,7 +39,7 @@ final class CompletedJobs {
 
   /** Returns the stand-in, or {@code null} if the Job is not complete. Without its owner, it is in a group only if it names one. */
   static @Nullable PodInfo standInFor(Job job, boolean withOwner, EffectiveRequests requests) {
-    Instant completion = job.getStatus() == null ? null : ObjectTimes.parseTime(job.getStatus().getCompletionTime()).orElse(null);
+    Instant completion = job.getStatus() == null ? null : Timestamps.parse(job.getStatus().getCompletionTime()).orElse(null);
     if (completion == null || job.getSpec() == null) {
       return null;
     }

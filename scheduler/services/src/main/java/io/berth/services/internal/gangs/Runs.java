@@ -2,6 +2,7 @@ package io.berth.services.internal.gangs;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.Timestamps;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.services.internal.base.WatchedJobs;
@@ -88,7 +89,7 @@ final class Runs {
       if (job == null) {
         return null;
       }
-      return ObjectTimes.parseTime(job.start()).filter(observedSince::isAfter)
+      return Timestamps.parse(job.start()).filter(observedSince::isAfter)
           .filter(start -> job.failed() > 0 || !firstCreated.isBefore(start.plus(WatchedJobs.SHORTEST_BACKOFF))).isPresent()
               ? job.start()
               : null;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.services.internal.base.Alarm;
@@ -88,7 +89,7 @@ public final class LeavingPods {
 
   /** Returns when the grace period of a terminating pod ends. */
   public static Optional<Instant> endOfGrace(PodInfo pod) {
-    return ObjectTimes.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
+    return Timestamps.parse(pod.pod().getMetadata().getDeletionTimestamp());
   }
 
   /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.input;
 
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.NodeInfo;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
@@ -22,7 +23,6 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -141,11 +141,7 @@ public final class UnderWay {
   }
 
   private boolean isWithin(Duration past, @Nullable String time) {
-    try {
-      return time != null && Instant.parse(time).isAfter(now.minus(past));
-    } catch (DateTimeParseException e) {
-      return false; // RFC 3339 allows larger offsets than Java does
-    }
+    return Timestamps.parse(time).filter(now.minus(past)::isBefore).isPresent();
   }
 
   private static Set<String> names(Stream<? extends HasMetadata> objects) {
