@@ -140,6 +140,19 @@ class ApplyScenarioTest {
   }
 
   @Test
+  void podsThatSucceedAreNotRemovedAndOnlyAppliedOnesAreAdded() {
+    String job = """
+        {apiVersion: batch/v1, kind: Job, metadata: {name: %s}, spec: {completions: 2, template: {
+         metadata: {annotations: {berth.io/simulated-run-time: 1h}}, spec: {restartPolicy: Never, containers: [{name: c, image: x}]}}}}
+        ---
+        """;
+    String cluster = node("n1", 1) + job.formatted("old");
+
+    assertThat(run.apply(cluster, job.formatted("old")).out()).contains("No pod changes.\n");
+    assertThat(run.apply(cluster, job.formatted("new")).out()).contains("Pods: 2 added\n");
+  }
+
+  @Test
   void manifestsWithoutANamespaceTakeThatOfTheOption() {
     String web = workload("Deployment", "web", "");
     String cluster = node("n1", 4) + web.replace("{name: web}", "{name: web, namespace: shop}");

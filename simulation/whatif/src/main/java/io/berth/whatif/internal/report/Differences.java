@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,16 +32,18 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
   private static final int MOST_ROWS_OF_A_KIND = 25;
   private static final Pattern WORD_START = Pattern.compile(" (.)");
 
-  /** Returns the pods that are running or pending. */
+  /** Returns the pods that are running or pending, or have succeeded. */
   public static Map<Replica, Pod> snapshot(ControlPlane plane) {
     return plane.history().all().stream().filter(Differences::isPresent).collect(Collectors.toMap(replica -> replica, Replica::pod));
   }
 
   public static Differences since(
       Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, Map<String, String> writtenSubjects, ControlPlane plane) {
+    Predicate<Pod> isApplied =
+        pod -> plane.owners(pod).anyMatch(owner -> applied.getOrDefault(owner, Applier.Result.UNCHANGED) != Applier.Result.UNCHANGED);
     List<PodChange> entries =
         plane.history().all().stream()
-            .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), isPresent(replica) ? replica.pod() : null)))
+            .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), replica, isApplied)))
             .sorted(Comparator.comparing(PodChange::kind).thenComparing(PodChange::namespace).thenComparing(PodChange::pod))
             .toList();
     Map<String, Applier.Result> written = new LinkedHashMap<>();
@@ -56,7 +59,21 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
   }
 
   private static boolean isPresent(Replica replica) {
-    return !replica.isGone() && PodStates.isActive(replica.pod());
+    return hasSucceeded(replica.pod()) || (!replica.isGone() && PodStates.isActive(replica.pod()));
+  }
+
+  private static boolean hasSucceeded(Pod pod) {
+    return PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
+  }
+
+  /** A pod that has done its work counts as if it still ran. A Job that was not applied would have created its further pods in any case. */
+  private static @Nullable PodChange entry(@Nullable Pod before, Replica replica, Predicate<Pod> isApplied) {
+    Pod after = isPresent(replica) ? replica.pod() : null;
+    if (before != null && !hasSucceeded(before)) {
+      return entry(before, after);
+    }
+    boolean isNew = after != null && (before == null || !isSame(before, after));
+    return isNew && (!hasSucceeded(replica.pod()) || isApplied.test(replica.pod())) ? entry(null, after) : null;
   }
 
   private static @Nullable PodChange entry(@Nullable Pod before, @Nullable Pod after) {
