@@ -90,6 +90,7 @@ class GuessesTest {
         {apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: dc}, spec: {levels: [{nodeLabel: topology.kubernetes.io/zone}]}}
         ---
         {apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: g, uid: g, annotations: {kai.scheduler/batch-min-member: "2",
+           kai.scheduler/staleness-grace-period: -1s,
            kai.scheduler/topology: dc, kai.scheduler/topology-required-placement: topology.kubernetes.io/zone}},
          spec: {replicas: 2, selector: {matchLabels: {app: g}},
            template: {metadata: {labels: {app: g}}, spec: {containers: [{name: c, image: x, resources: {requests: {cpu: 3}}}]}}}}""")

@@ -74,6 +74,9 @@ public final class BrokenGangs {
   /** A gang whose minimum was raised above its running members, and their number. No object shows that it has not lost any. */
   record GrownGang(String gang, int running) {}
 
+  /** The time at which a gang is evicted, unless it has a reason to wait then. */
+  public record Eviction(String gang, Instant due) {}
+
   /** One gang's time below its minimum. */
   private static final class Outage {
     final Instant start;
@@ -82,6 +85,8 @@ public final class BrokenGangs {
     Map<String, Instant> since = Map.of();
     /** The latest time from which the gang was told that it may evict. */
     Instant mayEvictAt = Instant.MIN;
+    /** The time of the timer that was set last. */
+    Instant due = Instant.MIN;
 
     Outage(Instant start) {
       this.start = start;
@@ -117,6 +122,14 @@ public final class BrokenGangs {
   /** Adds a test for a gang that may still wait for nodes. It gets the time since the end of the grace period. */
   public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
     awaitsNodes = awaitsNodes.or(test);
+  }
+
+  /** Returns the first eviction that lies ahead. */
+  public Optional<Eviction> nextEviction() {
+    Instant now = handle.timers().now();
+    return broken.entrySet().stream().filter(each -> !each.getValue().gracePeriod.isNegative() && each.getValue().due.isAfter(now))
+        .map(each -> new Eviction(each.getKey().root().name(), each.getValue().due))
+        .min(Comparator.comparing(Eviction::due).thenComparing(Eviction::gang));
   }
 
   /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */
@@ -179,7 +192,7 @@ public final class BrokenGangs {
     outage.gracePeriod = gracePeriod;
     outage.since = pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> earlier.getOrDefault(pod.uid(), now)));
     if (!gracePeriod.isNegative() && !earlier.keySet().containsAll(outage.since.keySet())) {
-      after(gracePeriod, () -> evictOverdue(gang));
+      evictAfter(gracePeriod, gang, outage);
     }
   }
 
@@ -229,6 +242,11 @@ public final class BrokenGangs {
     return Collections.min(List.of(jobs.afterBackoff(gang.controllers(), outage.start), allowance.spentAt(gang.id(), outage.start)));
   }
 
+  private void evictAfter(Duration delay, IndexedGroup gang, Outage outage) {
+    outage.due = handle.timers().now().plus(delay);
+    after(delay, () -> evictOverdue(gang));
+  }
+
   private void evictOverdue(IndexedGroup gang) {
     stalled.ifPresent(gangs -> gangs.confirm(gang));
     changed(requireNonNull(groups).current(gang));
@@ -245,12 +263,12 @@ public final class BrokenGangs {
     outage.mayEvictAt = endsOfTimedWaits(gang).reduce(outage.mayEvictAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
     Instant waitedOut = Collections.max(List.of(afterBackoff(gang, outage), outage.mayEvictAt));
     if (waitedOut.isAfter(limit)) {
-      after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
+      evictAfter(Duration.between(limit, waitedOut), gang, outage);
       return;
     }
     if (!handle.planning().isRunning() || gang.scaling.isUndecided() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))
         || stalled.filter(gangs -> gangs.mayHaveRecovered(gang)).isPresent()) {
-      after(RETRY, () -> evictOverdue(gang));
+      evictAfter(RETRY, gang, outage);
       return;
     }
     String cause = "gang " + gang.root().name() + whyStalled(gang).map(why -> " cannot start: " + why)

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}.
  */
 final class AwaitedRefusals implements SimulationFeature {
-  private static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
+  static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
 
   private final Assembly assembly;
   private final Loops loops;

@@ -6,6 +6,7 @@ import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.timeline.Note;
 import io.berth.whatif.internal.timeline.Recorder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,6 +60,10 @@ final class Loops implements SimulationFeature {
   /** Returns the time of the last change, on the scale of {@link VirtualTime#nanoTime}. */
   long lastChange() {
     return lastChange;
+  }
+
+  Instant lastChangeAt() {
+    return time.now().minusNanos(time.nanoTime() - lastChange);
   }
 
   /** Returns whether a loop has made a round since the last change. */

@@ -89,6 +89,7 @@ public final class World implements AutoCloseable {
   private final SimulatedGangs gangs;
   private final JobReports jobs;
   private final AwaitedRefusals refusals;
+  private final AwaitedGangEvictions gangEvictions;
 
   private @Nullable SelectiveRetries selectiveRetries;
   private Runnable beforeStart = () -> {};
@@ -132,6 +133,7 @@ public final class World implements AutoCloseable {
     assembly.join(new SimulatedTenants(resizes, configuration.profiles(), this::kinds));
     jobs = assembly.join(new JobReports(time, new JobLedger(time, gangs, resizes), requests));
     refusals = assembly.join(new AwaitedRefusals(assembly, loops));
+    gangEvictions = assembly.join(new AwaitedGangEvictions(loops));
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed) {
@@ -322,7 +324,7 @@ public final class World implements AutoCloseable {
 
   /** Returns the time until which the present pause is played in full. */
   private Instant pauseEnd() {
-    return time.now().minusNanos(time.nanoTime() - loops.lastChange()).plus(longestPause);
+    return loops.lastChangeAt().plus(longestPause);
   }
 
   private boolean isInLongPause() {
@@ -464,10 +466,12 @@ public final class World implements AutoCloseable {
   /** Has {@link #settle} also wait for minimum run times and the like. Call it before the start, unless the question is about the present. */
   public void awaitTimedRefusals() {
     refusals.enable();
+    gangEvictions.enable();
   }
 
   void warnOfTimedRefusals(Problems problems) {
     refusals.warn(problems);
+    gangEvictions.warn(problems);
   }
 
   JobReports jobs() {

@@ -12,6 +12,7 @@ import io.berth.manifests.Problems;
 import io.berth.opsche.Opsche;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.whatif.internal.engine.PendingReasons;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
@@ -186,11 +187,12 @@ public record Inquiry(
     return builder.isEnabled(DefaultPreemption.NAME) ? builder.disable(DefaultPreemption.NAME) : builder;
   }
 
-  /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
+  /** Returns the same inquiry with a scheduler that neither preempts, reclaims, moves pods nor evicts broken gangs. */
   Inquiry withoutEvictions() {
     SchedulerConfiguration base = configuration.without(Opsche.NAME);
     List<Profile> profiles = base.profiles().stream().map(Inquiry::withoutPreemption)
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
+        .map(each -> each.isEnabled(StaleGangEviction.NAME) ? each.disable(StaleGangEviction.NAME) : each)
         .map(Profile.Builder::build)
         .toList();
     return new Inquiry(input, underWay, base.withProfiles(profiles), seed, progress, problems, renderer, loops, worlds);
