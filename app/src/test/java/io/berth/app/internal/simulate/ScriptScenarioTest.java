@@ -204,10 +204,19 @@ class ScriptScenarioTest {
   }
 
   @Test
-  void aFieldOfAPatchThatIsNotKnownIsAWarning() throws IOException {
-    var ran = shop("- at: 1s\n  patch: node/node-a\n  with: {spec: {unschedulabel: true}}\n");
-    assertThat(ran.status()).isZero();
+  void anUnknownFieldOfAPatchIsAGuess() throws IOException {
+    var ran = shop("- at: 1s\n  patch: node/node-a\n  with: {spec: {unschedulabel: true}}\n", "--fail-on=guesses");
+    assertThat(ran.status()).isEqualTo(5);
+    assertThat(ran.out()).containsPattern("Guessed or left out\n- .*spec.unschedulabel: unknown field");
     assertThat(ran.err()).contains("s.yaml:3: Node node-a: spec.unschedulabel: unknown field; it is ignored; check its spelling and place");
+  }
+
+  @Test
+  void aPatchIsNotBlamedForAnUnknownFieldOfADump() throws IOException {
+    String dump = "{apiVersion: v1, kind: Node, metadata: {name: n1, uid: u}, spec: {newer: 1}, status: {allocatable: {cpu: 1}}}";
+    String script = file("s.yaml", "[{at: 1s, patch: node/n1, with: {spec: {unschedulable: true}}}]");
+    var ran = Ran.withStdin(dump, "simulate", "-", "--script", script, "--fail-on=guesses");
+    assertThat(ran.status()).as(ran.out()).isZero();
   }
 
   @Test

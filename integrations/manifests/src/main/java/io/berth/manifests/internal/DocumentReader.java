@@ -1,11 +1,13 @@
 package io.berth.manifests.internal;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.manifests.Manifest;
 import io.berth.manifests.ManifestSink;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.Source;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -40,6 +42,7 @@ public final class DocumentReader {
   private long objects;
   private boolean inFolder;
   private boolean recognized;
+  private boolean patched;
   private BooleanSupplier hasHelmLine = () -> false;
   private final Set<String> helmOutputs = new HashSet<>();
   private final Set<String> otherFiles = new LinkedHashSet<>();
@@ -62,6 +65,16 @@ public final class DocumentReader {
     this.hasHelmLine = hasHelmLine;
     inFolder = !source.named();
     recognized = false;
+  }
+
+  /** Sets whether the next documents are objects with a user's patch. */
+  void setPatched(boolean patched) {
+    this.patched = patched;
+  }
+
+  /** Returns whether no API server has seen the object in this form. A patched object keeps its UID, but the patch is a user's. */
+  boolean isHandWritten(HasMetadata object) {
+    return patched || !Manifest.isLive(object);
   }
 
   /** Marks the current document as a manifest that a simulation needs. */

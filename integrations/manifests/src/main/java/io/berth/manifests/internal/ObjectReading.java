@@ -251,7 +251,7 @@ final class ObjectReading {
       bean = custom == null ? bean : custom.bind(meta, origin.line());
     }
     boolean usable = bean != null && !reader.issues().hasErrors();
-    reader.issues().tell(origin, kind == null ? "" : kind, subject, bean != null && !Manifest.isLive(bean));
+    reader.issues().tell(origin, kind == null ? "" : kind, subject, bean != null && reader.isHandWritten(bean));
     if (ignored != null && kind != null && apiVersion != null) {
       ignored.report(apiVersion, kind, origin, reader.kinds(), reader.problems());
       if (ignored.isWorkload(kind)) {

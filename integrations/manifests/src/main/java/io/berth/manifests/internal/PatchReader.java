@@ -38,6 +38,7 @@ public final class PatchReader {
     if (!patch.keepsIdentity(new Manifest(object, origin), tree, problems)) {
       return null;
     }
+    documents.setPatched(true);
     return read(patch.merged(tree, origin.line()), origin);
   }
 
@@ -45,6 +46,7 @@ public final class PatchReader {
   public @Nullable HasMetadata read(Map<?, ?> tree, Origin origin) {
     var tokens = new RecordedTokens();
     MergePatch.add(tree, origin.line(), tokens);
+    documents.setPatched(false);
     return read(tokens, origin);
   }
 
