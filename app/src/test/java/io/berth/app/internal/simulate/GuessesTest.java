@@ -46,6 +46,46 @@ class GuessesTest {
     assertThat(json.status()).isEqualTo(5);
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"simulate --drain=n1", "simulate --lose-zone=a", "plan --empty=n1", "plan --fewest-nodes"})
+  void aNoForLackOfASchedulerIsAGuess(String line) {
+    String[] words = line.split(" ", -1);
+    String input = withOtherScheduler(new Sample().node("n1", "a").node("n2", "b").owned("ReplicaSet", "emb-1", 1, "n1")
+        .owned("ReplicaSet", "emb-2", 1, "n2"));
+
+    Ran ran = Ran.withStdin(input, words[0], "-", words[1], "--fail-on=no");
+    assertThat(ran.status()).as(ran.err()).isEqualTo(5);
+    assertThat(ran.out().lines().filter(each -> each.contains("is not simulated"))).singleElement().asString()
+        .startsWith("- the scheduler \"gpus\" is not simulated, so no node is sought for default/emb-")
+        .endsWith("; see --scheduler-name, or give that scheduler's file with --config");
+    assertThat(Ran.withStdin(input, words[0], "-", words[1], "--fail-on=no", "--scheduler-name=gpus").status()).isZero();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"simulate --drain=n1", "simulate --lose-zone=a", "plan --empty=n1", "plan --fewest-nodes"})
+  void podsOfAnotherSchedulerThatAreNotInTheWayAreNoGuess(String line) {
+    String[] words = line.split(" ", -1);
+    Sample own = new Sample().node("n1", "a").node("n2", "b").owned("ReplicaSet", "web-1", 1, "n1")
+        .owned("ReplicaSet", "web-2", 1, "n2").add(withOtherScheduler(new Sample().owned("ReplicaSet", "emb-1", 1, "n2")));
+
+    Ran ran = own.run(words[0], words[1], "--fail-on=no");
+    assertThat(ran.status()).as(ran.err()).isZero();
+    assertThat(ran.out()).doesNotContain("is not simulated");
+  }
+
+  private static String withOtherScheduler(Sample sample) {
+    return sample.toString().replace("nodeName:", "schedulerName: gpus, nodeName:");
+  }
+
+  @Test
+  void appliedPodsOfAnotherSchedulerAreAGuess(@TempDir Path folder) throws IOException {
+    String change = new Sample().workload("Deployment", "emb", "replicas: 1", 1, "schedulerName: gpus").writeTo(folder);
+
+    assertThat(cluster.simulate("--apply", change).out()).contains("- the scheduler \"gpus\" is not simulated");
+  }
+
   @Test
   void harmlessKindsShareALineAfterWhatChangesTheAnswer() {
     Stream.of("v1, kind: ConfigMap", "v1, kind: Secret", "rbac.authorization.k8s.io/v1, kind: Role")

@@ -331,10 +331,15 @@ public final class Simulation {
       return input.leftOut().isEmpty();
     }
     Set<PodChange.Kind> losses = Set.of(PodChange.Kind.DOES_NOT_FIT, PodChange.Kind.NO_LONGER_FITS);
-    return !hookStalled && pending().stream().flatMap(plane::owners).noneMatch(applied::containsKey)
+    return !hookStalled && pendingForChanges().isEmpty()
         && differences().entries().stream().noneMatch(change -> losses.contains(change.kind()))
         && plane.shortfalls().stream().map(Shortfall::workload)
             .allMatch(workload -> incompleteBefore.contains(workload) && !applied.containsKey(workload));
+  }
+
+  /** Returns the pending pods of the applied workloads. */
+  private List<Pod> pendingForChanges() {
+    return applied.isEmpty() ? List.of() : pending().stream().filter(pod -> plane.owners(pod).anyMatch(applied::containsKey)).toList();
   }
 
   public Differences differences() {
@@ -353,6 +358,7 @@ public final class Simulation {
     progress.clear();
     Caveats.tellVolumes(reasons, problems);
     TolerationGaps.warn(input, world, outcome.pending(), problems);
+    Caveats.warnOfOtherSchedulers(pendingForChanges(), world.schedulerNames(), problems);
     Caveats.warnOfLostPods(plane.nodes().lostBarePods(), problems);
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), problems);
     warnOfGaps(!plane.nodes().drains().isEmpty() || !world.preempted().isEmpty() || world.plans().isEnabled(), problems);

@@ -7,6 +7,8 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;
@@ -138,6 +140,16 @@ public final class FrozenCluster implements AutoCloseable {
   public void warnOfGaps(List<Pod> pods, Problems problems) {
     TolerationGaps.warn(input, world, pods, problems);
     InputGaps.warn(input.manifests(), pods, true, world.pluginInputs().kinds(), problems);
+  }
+
+  /** Warns of the nodes that only pods of other schedulers keep in use. The map has the reasons for each node that is not emptied. */
+  void warnOfOtherSchedulers(PlanSnapshot snapshot, Map<String, List<String>> kept, Problems problems) {
+    Set<String> nodes = kept.entrySet().stream()
+        .filter(node -> node.getValue().stream().allMatch(reason -> reason.endsWith(Pin.OTHER_SCHEDULER.description())))
+        .map(Map.Entry::getKey).collect(Collectors.toSet());
+    List<Pod> pods = snapshot.pods().stream().filter(pod -> Pin.OTHER_SCHEDULER.equals(pod.pin()) && nodes.contains(pod.info().nodeName()))
+        .map(pod -> pod.info().pod()).toList();
+    Caveats.warnOfOtherSchedulers(pods, world.schedulerNames(), problems);
   }
 
   /** Returns what {@code berth simulate --drain} answers for the same input, as its JSON tree; empty if there is no answer. */

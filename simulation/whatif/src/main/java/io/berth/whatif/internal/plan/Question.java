@@ -238,6 +238,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         ofPod(pod.toString(), "is moved as if it had no volumes", "its data may not be reachable from the new node")));
     Set<String> emptied = emptied(found.goal, snapshot, plan);
     cluster.warnOfUnscheduledPods(emptied.isEmpty() ? Set.of() : found.pending.keySet(), problems);
+    if (emptied.isEmpty() || !goal.nodes().isEmpty()) {
+      cluster.warnOfOtherSchedulers(snapshot, found.kept, problems);
+    }
     Map<SnapshotPod, String> nodes = played.comesTrue()
         ? played.nodes()
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));

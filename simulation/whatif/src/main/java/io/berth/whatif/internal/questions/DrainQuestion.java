@@ -190,6 +190,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Drain drain = drainOf(node, simulation);
     Map<String, List<String>> pods = new LinkedHashMap<>();
     Map<String, String> evictedFor = displaced.pending().isEmpty() ? Map.of() : displacement.evictedFor();
+    Caveats.warnOfOtherSchedulers(displaced.pending(), simulation.world().schedulerNames(), inquiry.problems());
     for (PendingPod pod : inquiry.reasons(simulation, displaced.pending())) {
       String key = pod.namespace() + "/" + pod.pod();
       String winners = evictedFor.getOrDefault(key, "");

@@ -99,6 +99,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     ControlPlane plane = simulation.controlPlane();
     List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
+    Caveats.warnOfOtherSchedulers(displaced.pending(), simulation.world().schedulerNames(), inquiry.problems());
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
     displacement.warnOfGangs(inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());

@@ -11,6 +11,7 @@ import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Workloads;
 import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,25 @@ public final class Caveats {
       String what = held + (held == 1 ? " pod stays" : " pods stay") + " pending because the input has no claims, volumes or storage classes";
       problems.guess("volumes", new Problem(null, "", "", what, "--ignore-volumes places pods as if they had none"));
     }
+  }
+
+  /**
+   * Adds a guess for each scheduler that these pods ask for and that is not simulated. Pass only pods that stand in the way of an answer,
+   * since many clusters have pods of other schedulers.
+   */
+  public static void warnOfOtherSchedulers(List<Pod> pods, Set<String> simulated, Problems problems) {
+    Map<String, List<String>> byScheduler = new TreeMap<>();
+    for (Pod pod : pods) {
+      String scheduler = pod.getSpec().getSchedulerName();
+      if (scheduler != null && !simulated.contains(scheduler)) {
+        byScheduler.computeIfAbsent(scheduler, _ -> new ArrayList<>()).add(Workloads.key(pod));
+      }
+    }
+    byScheduler.forEach((scheduler, names) -> {
+      String what = "the scheduler \"" + scheduler + "\" is not simulated, so no node is sought for " + TableReport.names(names);
+      String advice = "see --scheduler-name, or give that scheduler's file with --config";
+      problems.guess("scheduler " + scheduler, new Problem(null, "", "", what, advice));
+    });
   }
 
   /** Claims that are held by pods nobody knows here are given back when the run begins, though those pods may well run. */
