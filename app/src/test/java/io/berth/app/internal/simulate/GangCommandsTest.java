@@ -352,6 +352,18 @@ final class GangCommandsTest {
   }
 
   @Test
+  void headroomSaysThatItCountsTheMembersOfOneGang() {
+    String input = node("n1", "a", 5) + gang(3, 3, false);
+    assertThat(Ran.withStdin(input, "simulate", "-", GATES, "--headroom", "deployment/train").out()).startsWith("""
+        There is room for 2 more replicas of Deployment default/train.
+
+        Each replica is one pod, and all are members of one gang. Further gangs are not counted.
+        Nodes: n1 (2)
+        """);
+    assertThat(Ran.withStdin(input, "simulate", "-", "--headroom", "deployment/train").out()).doesNotContain("one gang");
+  }
+
+  @Test
   void headroomStaysInTheGangsDomainAndWaitsForAQuorum() {
     String nodes = node("a0", "a", 5) + node("b0", "b", 2);
     assertThat(simulate(nodes + gang(3, 3, true), GATES, "--headroom", "deployment/train").get("replicas").asInt()).isEqualTo(2);

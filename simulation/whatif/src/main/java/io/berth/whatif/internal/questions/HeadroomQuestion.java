@@ -3,6 +3,7 @@ package io.berth.whatif.internal.questions;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.ControlCharacters;
 import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
@@ -85,7 +86,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       });
       Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
       simulation.warnOfGaps(false, inquiry.problems());
-      return describe(inquiry, Workloads.subject(custom), count, safe.among(count.nodes().size()));
+      return describe(inquiry, Workloads.subject(custom), count, safe.among(count.nodes().size()), false);
     }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     if (custom != null && !name.isFile() && WorkloadNames.find(WorkloadNames.of(custom), cluster).size() > 1) {
@@ -128,8 +129,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       inquiry.problems().guess("refused copies", new Problem(null, Workloads.subject(subject), "",
           "the cluster refuses its new pods, whatever room there is", "see its condition ReplicaFailure"));
     }
+    boolean oneGang = areOneGang(simulation, results);
     var count = new Count(nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
-    return describe(inquiry, Workloads.subject(subject), count, safe.among(nodes.size()));
+    return describe(inquiry, Workloads.subject(subject), count, safe.among(nodes.size()), oneGang);
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
@@ -269,7 +271,14 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
         .filter(gang -> gang.pending().size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
-  private static Headroom describe(Inquiry inquiry, String subject, Count settled, SafeReplicas.Limit safe) {
+  /** A group with a minimum of one pod is not a gang. */
+  private static boolean areOneGang(Simulation simulation, List<Pod> copies) {
+    List<PodGroupInfo> roots =
+        simulation.world().gangs().of(copies.stream()).keySet().stream().map(PodGroupState::root).distinct().toList();
+    return roots.size() == 1 && roots.getFirst().tree().mapToLong(PodGroupInfo::minPods).sum() > 1;
+  }
+
+  private static Headroom describe(Inquiry inquiry, String subject, Count settled, SafeReplicas.Limit safe, boolean oneGang) {
     int later = settled.nodes().size();
     List<String> nodes = settled.nodes().subList(0, safe.replicas());
     boolean lowered = nodes.size() < later;
@@ -277,8 +286,8 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
     String headline = "There is room for " + Plurals.count(nodes.size(), "more replica") + " of " + subject;
-    String details =
-        (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + ControlCharacters.escapeLine(limit);
+    String details = (oneGang ? "Each replica is one pod, and all are members of one gang. Further gangs are not counted.\n" : "")
+        + (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + ControlCharacters.escapeLine(limit);
     Map<String, Object> fields = ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit);
     if (lowered) {
       headline += " now, and for about " + later + " once the changes under way have ended";
