@@ -141,6 +141,21 @@ class SimulateScenarioTest {
   }
 
   @Test
+  void explainingAJobThatHasFinishedPointsToUntil() {
+    String input = node("n1", "2") + """
+        ---
+        {apiVersion: batch/v1, kind: Job, metadata: {name: train}, spec: {suspend: false, template: {
+         metadata: {annotations: {berth.io/simulated-run-time: 2h}}, spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}
+        """;
+    String warning = "warning: --explain job/train: the workload has no running or pending pod";
+    assertThat(Ran.withStdin(input, "simulate", "-", "--explain", "job/train").err())
+        .isEqualTo(warning + ", since its pods finished during the run; end the run earlier with --until\n");
+    assertThat(Ran.withStdin(input, "simulate", "-", "--explain", "job/train", "--until", "1h").err()).isEmpty();
+    assertThat(Ran.withStdin(input.replace("suspend: false", "suspend: true"), "simulate", "-", "--explain", "job/train").err())
+        .contains(warning + "\n");
+  }
+
+  @Test
   void podsThatAreNotTriedSayWhy() {
     String input =
         node("n1", "2")

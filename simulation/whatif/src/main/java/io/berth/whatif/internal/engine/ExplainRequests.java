@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 record ExplainRequests(SimulationInput input, World world, ControlPlane plane, Problems problems) {
 
   private static final int PODS_OF_A_WORKLOAD = 3;
+  private static final String END_EARLIER = "end the run earlier with --until";
   private static final String NOT_IN_A_DUMP =
       "A dump does not show earlier evictions and the protections that they give, past usage, brakes,"
           + " or the room held for lost members. Where the answers differ, trust the cluster's.";
@@ -67,17 +68,24 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
       if (WorkloadNames.find(name, world.cluster()).isEmpty()) {
         return Stream.of(name);
       }
-      problems.warning("explain " + name, new Problem(null, "--explain " + name, "", "the workload has no running or pending pod", ""));
+      warnOfNoPods(name);
     }
     Map<String, Pod> byReason = new LinkedHashMap<>();
     pods.stream().filter(pod -> !PodStates.isBound(pod)).forEach(pod -> byReason.putIfAbsent(PendingReasons.conditionMessage(pod), pod));
     return (byReason.isEmpty() ? pods.stream().limit(1) : byReason.values().stream().limit(PODS_OF_A_WORKLOAD)).map(Workloads::key);
   }
 
+  private void warnOfNoPods(String workload) {
+    boolean ended = plane.history().all().stream().map(Replica::pod)
+        .anyMatch(pod -> PodStates.isFinished(pod) && WorkloadNames.means(workload, pod, world.cluster()));
+    String what = "the workload has no running or pending pod" + (ended ? ", since its pods finished during the run" : "");
+    problems.warning("explain " + workload, new Problem(null, "--explain " + workload, "", what, ended ? END_EARLIER : ""));
+  }
+
   private Stream<Explained> explain(String key) {
     Optional<Explanation> explanation = world.explanations().explain(key);
     if (explanation.isEmpty() && hasEnded(key)) {
-      String advice = "only a page of the run has the verdicts of its cycles";
+      String advice = "only a page of the run has the verdicts of its cycles; or " + END_EARLIER;
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", "the pod has ended before the run did", advice));
     } else if (explanation.isEmpty()) {
       String served = String.join(", ", world.schedulerNames());
