@@ -42,6 +42,16 @@ class ScriptScenarioTest {
   }
 
   @Test
+  void stepsAfterTheEndShareAWarningThatIsNoGuess() throws IOException {
+    String script = "- {at: 1h, cordon: node-a}\n- {at: 12h, uncordon: node-a}\n- {at: 10h, cordon: node-b}\n";
+    var ran = shop(script, "--until=1h", "--fail-on=guesses");
+    assertThat(ran.status()).isZero();
+    assertThat(ran.err()).isEqualTo("warning: " + dir.resolve("s.yaml")
+        + ":3: the run ends at 1h, and leaves out 2 steps from 10h on; raise --until to play the whole script\n");
+    assertThat(shop(script, "--until=12h").err()).isEmpty();
+  }
+
+  @Test
   void theSameScriptGivesTheSameStory() {
     String[] args = {"simulate", SHOP, "--script", "../examples/scripts/shop.yaml", "--timeline", "-o", "json"};
     assertThat(Ran.berth(args)).isEqualTo(Ran.berth(args));

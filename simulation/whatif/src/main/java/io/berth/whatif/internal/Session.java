@@ -183,6 +183,8 @@ public final class Session {
     }
     if (until == null) {
       world.awaitTimedRefusals();
+    } else {
+      script.warnOfStepsAfter(until, problems);
     }
     var plan = new Plan(script, log, until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);

@@ -5,7 +5,9 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.internal.ClusterKinds;
+import io.berth.whatif.internal.timeline.TimeText;
 import io.berth.whatif.internal.workload.CustomSteps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
@@ -86,6 +88,17 @@ public record Script(List<Step> steps) {
       return kind.equals(patch.target().kind() == Action.TargetKind.NODE ? ResourceKind.NODES : patch.target().watched());
     }
     return action instanceof Action.OnNode && kind.equals(ResourceKind.NODES);
+  }
+
+  /** Warns of the steps that a run with this end does not reach. */
+  public void warnOfStepsAfter(Duration end, Problems problems) {
+    List<Step> late = steps.stream().filter(step -> step.at.compareTo(end) > 0).toList();
+    if (!late.isEmpty()) {
+      Step first = late.getFirst();
+      String what = "the run ends at " + TimeText.of(end) + ", and leaves out " + Plurals.count(late.size(), "step") + " from "
+          + TimeText.of(first.at) + " on";
+      problems.warning("late steps", new Problem(first.origin, "", "", what, "raise --until to play the whole script"));
+    }
   }
 
   /** Returns whether a step resizes pods. */
