@@ -124,11 +124,30 @@ class ScriptScenarioTest {
             + "cordon, uncordon, drain, scale, resize, lose, recover\n")
         .contains(at + "5: the step does several things: delete, cordon; ")
         .contains(at + "8: scale: pod/default/a cannot be scaled; ")
-        .contains(at + "10: replicas: is missing or no number of pods; ")
+        .contains(at + "10: replicas: \"many\" is not a number of pods; give a whole number from 0 to 100000\n")
         .contains(at + "12: delete: \"web\" names no object; ")
         .contains(at + "13: force: unknown field of a step that does delete; it has at, delete, graceful\n")
         .contains(at + "15: Pod default/p: spec.containers[0].resources.requests.cpu: \"lots\" is no quantity; ")
         .contains(at + "17: apply: names the file nowhere.yaml, which cannot be read; ");
+  }
+
+  @Test
+  void errorsNameQuotesAndAMisspeltVerb() throws IOException {
+    var ran = shop(
+        """
+        - {at: 1s, scale: deployment/shop/web, replicas: "4"}
+        - {at: 1s, scale: deployment/shop/web}
+        - {at: 1s, finish: pod/a, exitCode: "1"}
+        - {at: 1s, delete: pod/a, graceful: "true"}
+        - {at: 1s, replicas: 4, sacle: deployment/shop/web}
+        """);
+    String at = "error: " + dir.resolve("s.yaml") + ":";
+    assertThat(ran.err())
+        .contains(at + "1: replicas: \"4\" is not a number of pods; give a whole number from 0 to 100000, without quotes\n")
+        .contains(at + "2: replicas: is missing; ")
+        .contains(at + "3: exitCode: \"1\" is not an exit code; give a whole number from 0 to 255, without quotes\n")
+        .contains(at + "4: graceful: \"true\" is not a boolean; give true or false, without quotes\n")
+        .contains(at + "5: sacle: unknown field, so the step does nothing; give it exactly one of create, ");
   }
 
   @Test

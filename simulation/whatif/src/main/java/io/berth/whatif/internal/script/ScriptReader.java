@@ -124,9 +124,7 @@ public final class ScriptReader {
     List<String> verbs = step.fields().keySet().stream().filter(VERBS::containsKey).toList();
     Duration at = at(step);
     if (verbs.size() != 1) {
-      String known = String.join(", ", VERBS.keySet());
-      error(step.origin(), "", verbs.isEmpty() ? "the step does nothing" : "the step does several things: " + String.join(", ", verbs),
-          "give it exactly one of " + known);
+      refuseVerbs(step, verbs);
       return Optional.empty();
     }
     String verb = verbs.get(0);
@@ -141,6 +139,20 @@ public final class ScriptReader {
     return at == null || action == null
         ? Optional.empty()
         : Optional.of(new Script.Step(at, step.origin(), text(verb, step.fields(), action), action));
+  }
+
+  /** In a step without a verb, a field that no step has is most likely the misspelt verb. */
+  private void refuseVerbs(StepReader.Step step, List<String> verbs) {
+    String advice = "give it exactly one of " + String.join(", ", VERBS.keySet());
+    if (!verbs.isEmpty()) {
+      error(step.origin(), "", "the step does several things: " + String.join(", ", verbs), advice);
+      return;
+    }
+    step.fields().entrySet().stream()
+        .filter(field -> !field.getKey().equals("at") && VERBS.values().stream().noneMatch(names -> names.contains(field.getKey())))
+        .findFirst()
+        .ifPresentOrElse(field -> error(field.getValue().origin(), field.getKey(), "unknown field, so the step does nothing", advice),
+            () -> error(step.origin(), "", "the step does nothing", advice));
   }
 
   private static String text(String verb, Map<String, StepReader.Field> fields, Action action) {
@@ -219,7 +231,7 @@ public final class ScriptReader {
     if (graceful != null && target.kind() != TargetKind.POD) {
       error(graceful.origin(), "graceful", target + " is not a pod", "leave the field out; only pods have a grace period");
     } else if (graceful != null && !(graceful.value() instanceof Boolean)) {
-      error(graceful.origin(), "graceful", "\"" + graceful.value() + "\" is not a boolean", "give true or false");
+      refuseValue(graceful, "graceful", "a boolean", "give true or false");
     }
     var delete = new Action.Delete(target, graceful != null && Boolean.TRUE.equals(graceful.value()));
     String word = String.valueOf(step.fields().get("delete").value()).split("/", -1)[0].toLowerCase(Locale.ROOT);
@@ -241,7 +253,7 @@ public final class ScriptReader {
     }
     int code = given.value() instanceof Long number && number >= 0 && number <= 255 ? number.intValue() : -1;
     if (code < 0) {
-      error(given.origin(), "exitCode", "\"" + given.value() + "\" is not an exit code", "give a whole number from 0 to 255");
+      refuseValue(given, "exitCode", "an exit code", "give a whole number from 0 to 255");
     } else if (phase != null && text.equals("Succeeded") != (code == 0)) {
       error(given.origin(), "exitCode", code + " contradicts the phase " + text, "leave out the phase");
     }
@@ -267,8 +279,13 @@ public final class ScriptReader {
     if (!target.kind().isWorkload()) {
       error(step.origin(), "scale", target + " cannot be scaled", "scale a deployment, replicaset, statefulset or replicationcontroller");
     }
-    if (field == null || !(field.value() instanceof Long count) || count < 0 || count > 100_000) {
-      error(field == null ? step.origin() : field.origin(), "replicas", "is missing or no number of pods", "give a whole number from 0 to 100000");
+    String advice = "give a whole number from 0 to 100000";
+    if (field == null) {
+      error(step.origin(), "replicas", "is missing", advice);
+      return null;
+    }
+    if (!(field.value() instanceof Long count) || count < 0 || count > 100_000) {
+      refuseValue(field, "replicas", "a number of pods", advice);
       return null;
     }
     return new Action.Scale(target, count.intValue());
@@ -349,6 +366,13 @@ public final class ScriptReader {
   private static boolean isCalled(ResourceKind<?> kind, String word) {
     return Stream.of(kind.kind().toLowerCase(Locale.ROOT), kind.plural())
         .anyMatch(name -> word.equals(name) || word.equals(name + "." + kind.group()));
+  }
+
+  /** Reports a wrong number or boolean. One in quotes looks right in the message, so the advice names the quotes. */
+  private void refuseValue(StepReader.Field field, String name, String expected, String advice) {
+    boolean quoted = field.value() instanceof String text && text.matches("\\d+|true|false");
+    String what = field.value() == null ? "is not " : "\"" + field.value() + "\" is not ";
+    error(field.origin(), name, what + expected, quoted ? advice + ", without quotes" : advice);
   }
 
   private void error(Origin origin, String field, String what, String advice) {
