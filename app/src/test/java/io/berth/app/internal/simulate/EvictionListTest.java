@@ -46,6 +46,18 @@ class EvictionListTest {
   }
 
   @Test
+  void theTimelineHasALineForADrainsVictimUnlessThatIsLeavingAlready() throws IOException {
+    assertThat(timelineOf("{at: 10s, drain: n1}", "--timeline").lines().filter(line -> line.contains("is evicted")))
+        .containsExactly("       10s  default/web is evicted because node n1 is being drained");
+    assertThat(timelineOf("{at: 10s, drain: n1}", "--timeline", "-o", "json")).containsOnlyOnce("\"evictedByDrain\"");
+    assertThat(timelineOf("{at: 10s, " + URGENT + "}, {at: 15s, drain: n1}", "--timeline")).doesNotContain("is being drained");
+  }
+
+  private String timelineOf(String steps, String... options) throws IOException {
+    return Ran.berth(Stream.of(new String[] {"simulate"}, script(steps), options).flatMap(Stream::of).toArray(String[]::new)).out();
+  }
+
+  @Test
   void aPodThatIsDeletedOnACordonedNodeIsNotEvicted() throws IOException {
     assertThat(evictionsOf(script("{at: 5s, cordon: n1}, {at: 10s, delete: pod/web}, {at: 15s, delete: node/n1}"))).isEmpty();
   }

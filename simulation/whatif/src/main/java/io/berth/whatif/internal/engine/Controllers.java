@@ -8,6 +8,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.timeline.Recorder;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.internal.workload.Kubelets;
 import io.berth.whatif.internal.workload.PodStates;
@@ -32,6 +33,7 @@ final class Controllers implements SimulationFeature {
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane plane;
   private @Nullable Kubelets kubelets;
+  private @Nullable Recorder recorder;
   private boolean endsDeletedPods;
   private boolean awaitsRunTimes;
   private Map<String, String> refusals = Map.of();
@@ -77,6 +79,7 @@ final class Controllers implements SimulationFeature {
     assembly.cluster().extendedResourceToleration(Boolean.TRUE.equals(input.toleratesExtendedResources()));
     plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, problems);
     kubelets = plane.kubelets();
+    plane.nodes().onEviction(this::evictedByDrain);
     plane.refusePodsOf(refusals);
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
@@ -87,6 +90,18 @@ final class Controllers implements SimulationFeature {
       storeCustomOwners(input, watched);
     }
     return plane;
+  }
+
+  @Override
+  public void record(Recorder recorder) {
+    this.recorder = recorder;
+  }
+
+  /** Only the drain knows its victims: a plan's eviction from a cordoned node leaves the same condition on the pod. */
+  private void evictedByDrain(Pod pod) {
+    if (recorder != null) {
+      recorder.note(Evictions.noteOfDrain(pod));
+    }
   }
 
   /** Shows the scheduler the succeeded pods that may count for a gang. */

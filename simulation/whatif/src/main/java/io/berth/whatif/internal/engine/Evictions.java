@@ -16,6 +16,7 @@ import io.berth.whatif.internal.timeline.Recorder;
 import io.berth.whatif.internal.timeline.TimeText;
 import io.berth.whatif.internal.workload.NodeOperations;
 import io.berth.whatif.internal.workload.PodStates;
+import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 final class Evictions implements SimulationFeature {
   /** The name of the timeline's note for an eviction by a taint. */
   static final String BY_TAINT = "evictedByTaint";
+  /** The name of the timeline's note for an eviction by a drain. */
+  static final String BY_DRAIN = "evictedByDrain";
 
   private static final Set<String> TAINT_REASONS = Set.of("DeletionByTaintManager", "DeletionByDeviceTaintManager");
 
@@ -105,7 +108,19 @@ final class Evictions implements SimulationFeature {
   }
 
   static Note noteOf(String topic, String what, Eviction eviction) {
-    return Note.of(topic, what, eviction.key() + " is evicted because " + eviction.cause()).about(eviction.key()).tone(Note.Tone.BAD);
+    return noteOf(topic, what, eviction.key(), eviction.cause());
+  }
+
+  private static Note noteOf(String topic, String what, String pod, String cause) {
+    return Note.of(topic, what, pod + " is evicted because " + cause).about(pod).tone(Note.Tone.BAD);
+  }
+
+  static Note noteOfDrain(Pod pod) {
+    return noteOf("", BY_DRAIN, Workloads.key(pod), drainOf(PodStates.node(pod)));
+  }
+
+  private static String drainOf(String node) {
+    return "node " + node + " is being drained";
   }
 
   /** Of the pods that are lost with their node, a simulation marks only those of Jobs. */
@@ -140,7 +155,7 @@ final class Evictions implements SimulationFeature {
     if (deletedNodes.contains(node)) {
       return "node " + node + " was deleted";
     }
-    return cordonedNodes.contains(node) ? "node " + node + " is being drained" : "a client asked for its eviction";
+    return cordonedNodes.contains(node) ? drainOf(node) : "a client asked for its eviction";
   }
 
   private void observed(Pod pod, String cause) {

@@ -99,11 +99,12 @@ public final class PageOutput {
     timeline = withEvictions(waits.addTo(recorder.timeline()));
   }
 
-  /** Gives each eviction a line in its pod's history, unless it has one as a preemption or from a taint. */
+  /** Gives each eviction a line in its pod's history, unless it has one as a preemption, or from a taint or a drain. */
   private static Timeline withEvictions(Timeline timeline) {
     Set<Integer> told = new HashSet<>();
     timeline.history().moments().stream().filter(moment -> moment.what() == Moment.What.PREEMPTED).forEach(each -> told.add(each.subject()));
-    timeline.notes().stream().filter(entry -> entry.note().what().equals(Evictions.BY_TAINT)).forEach(entry -> told.add(entry.pod()));
+    Set<String> ownLines = Set.of(Evictions.BY_TAINT, Evictions.BY_DRAIN);
+    timeline.notes().stream().filter(entry -> ownLines.contains(entry.note().what())).forEach(entry -> told.add(entry.pod()));
     Stream<Timeline.Entry> added = timeline.evictions().stream().filter(each -> !told.contains(each.pod()))
         .map(each -> new Timeline.Entry(each.eviction().at(), each.position(), each.pod(), Evictions.noteOf("", "evicted", each.eviction())));
     return timeline.withNotes(Stream.concat(timeline.notes().stream(), added)

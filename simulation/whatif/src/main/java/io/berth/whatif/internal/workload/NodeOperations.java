@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class NodeOperations {
   private final List<Pod> barePods = new ArrayList<>();
   private final List<Pod> runOncePods = new ArrayList<>();
   private final Map<String, String> nodeByCollectedSlice = new HashMap<>();
+  private Consumer<Pod> evictionListener = _ -> {};
 
   NodeOperations(InMemoryCluster cluster, Kubelets kubelets, Cluster client, ControllerLoop loop) {
     this.cluster = cluster;
@@ -68,10 +70,22 @@ public final class NodeOperations {
 
     @Override
     public CompletionStage<EvictionOutcome> evict(ObjectRef<Pod> pod, @Nullable Long gracePeriodSeconds) {
-      return spared.contains(pod.namespace() + "/" + pod.name())
-          ? CompletableFuture.completedStage(new EvictionOutcome.BlockedByBudget("its annotation forbids disruptions"))
-          : super.evict(pod, gracePeriodSeconds);
+      if (spared.contains(pod.namespace() + "/" + pod.name())) {
+        return CompletableFuture.completedStage(new EvictionOutcome.BlockedByBudget("its annotation forbids disruptions"));
+      }
+      Pod before = cluster.get(ResourceKind.PODS, pod.namespace(), pod.name());
+      return super.evict(pod, gracePeriodSeconds).thenApply(outcome -> {
+        if (outcome instanceof EvictionOutcome.Evicted && before != null && PodStates.isActive(before) && !before.isMarkedForDeletion()) {
+          evictionListener.accept(before);
+        }
+        return outcome;
+      });
     }
+  }
+
+  /** Sets the listener for the pods that drains evict. Pods that have finished or are terminating are left out. */
+  public void onEviction(Consumer<Pod> listener) {
+    evictionListener = listener;
   }
 
   public void start(ClusterEvents events) {
