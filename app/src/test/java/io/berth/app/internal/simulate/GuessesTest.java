@@ -80,6 +80,13 @@ class GuessesTest {
   }
 
   @Test
+  void pendingPodsOfAnotherSchedulerAreAGuessForANumberOfNodes() {
+    cluster.pod("emb", 1, "", "schedulerName: gpus");
+
+    assertThat(cluster.simulate("--nodes-needed=n1").out()).contains("- the scheduler \"gpus\" is not simulated");
+  }
+
+  @Test
   void appliedPodsOfAnotherSchedulerAreAGuess(@TempDir Path folder) throws IOException {
     String change = new Sample().workload("Deployment", "emb", "replicas: 1", 1, "schedulerName: gpus").writeTo(folder);
 

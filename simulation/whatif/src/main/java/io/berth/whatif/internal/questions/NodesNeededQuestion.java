@@ -53,6 +53,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     String kind = template.node().getMetadata().getName();
     Growth settled = grow(template, simulation);
     List<PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
+    Caveats.warnOfOtherSchedulers(simulation.pending(), simulation.world().schedulerNames(), inquiry.problems());
     simulation.warnOfGaps(false, inquiry.problems());
     if (settled.nodes > 0 || !pending.isEmpty()) {
       inquiry.underWay().doubtfulNodes().forEach(node -> inquiry.problems().guess("doubtful node", new Problem(null, "Node " + node, "",
