@@ -96,6 +96,12 @@ public final class HeldRoom {
     onGivenUp.accept(hold);
   }
 
+  /** Returns whether a pod is kept out by a hold that expires within minutes, unlike a turn. */
+  public boolean keepsPodsOutBriefly() {
+    return jobs.stream()
+        .anyMatch(job -> !job.keptOut.isEmpty() && (job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null));
+  }
+
   /** Returns whether no room is held. */
   public boolean isEmpty() {
     return byNode.isEmpty();

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a run going while a pending pod is refused its victims for a short time only. A longer wait is no answer to whether the pod
- * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}.
+ * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}, and for the end of a hold for lost
+ * members, replicas or new nodes that keeps a pod out.
  */
 final class AwaitedRefusals implements SimulationFeature {
   static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
@@ -32,7 +33,7 @@ final class AwaitedRefusals implements SimulationFeature {
   private final Map<String, Timed> byPod = new HashMap<>();
   private final TreeSet<Timed> byEnd = new TreeSet<>(Comparator.comparing(Timed::until).thenComparing(each -> each.pod().key()));
   private boolean enabled;
-  private @Nullable PendingPluginTimers pendingTimers;
+  private @Nullable SchedulerServices services;
 
   private record Timed(PodInfo pod, Instant until, String rule) {}
 
@@ -50,8 +51,9 @@ final class AwaitedRefusals implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
         .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
-          SchedulerServices.of(handle).refusals.addListener(this::changed);
-          pendingTimers = SchedulerServices.of(handle).pendingTimers;
+          SchedulerServices found = SchedulerServices.of(handle);
+          found.refusals.addListener(this::changed);
+          services = found;
           return plugin.factory().create(handle);
         }));
     return builder.build();
@@ -97,7 +99,11 @@ final class AwaitedRefusals implements SimulationFeature {
     Timed first = first();
     Instant now = assembly.time().now();
     boolean endsSoon = first != null && !first.until().isAfter(now.plus(LONGEST_WAIT));
-    return !loops.isActive() && (endsSoon || (enabled && pendingTimers != null && pendingTimers.lastBeyond(now)));
+    return !loops.isActive() && (endsSoon || (enabled && services != null && hasShortTimers(services, now)));
+  }
+
+  private boolean hasShortTimers(SchedulerServices of, Instant now) {
+    return of.pendingTimers.lastBeyond(now) || (of.held.keepsPodsOutBriefly() && now.isBefore(loops.lastChangeAt().plus(LONGEST_WAIT)));
   }
 
   /** Warns of the first refusal that the run has not waited for. */
