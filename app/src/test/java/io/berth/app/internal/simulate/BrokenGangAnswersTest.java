@@ -55,6 +55,7 @@ final class BrokenGangAnswersTest {
   @Test
   void aLongGracePeriodIsAGuessUnlessTheRunHasAnEnd() throws IOException {
     assertThat(simulate(broken(), "2h")).contains("1 pending", "gang default/g: may be evicted at 2026-01-01T02:00:00Z");
+    assertThat(askWithZoneB("2h", "--drain", "a1")).contains("0 of 1 node can be drained", "gang default/g: may be evicted");
     assertThat(simulate(broken(), "2h", "--until", "1h")).contains("1 pending").doesNotContain("may be evicted");
   }
 

@@ -103,7 +103,7 @@ class PageScenarioTest {
         """);
 
     assertThat(Ran.berth("simulate", input.toString(), "--explain", "short").err())
-        .contains("the pod has ended before the run did; only a page of the run has the verdicts").doesNotContain("not simulated");
+        .contains("the pod has ended before the run did; end the run earlier with --until").doesNotContain("not simulated");
   }
 
   @Test

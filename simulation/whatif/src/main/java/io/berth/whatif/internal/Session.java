@@ -183,6 +183,7 @@ public final class Session {
     }
     if (until == null) {
       world.awaitTimedRefusals();
+      world.awaitGangEvictions();
     } else {
       script.warnOfStepsAfter(until, problems);
     }

@@ -76,6 +76,9 @@ public final class HeldRoom {
 
     /** Returns the node on which the pod has waited for the room of its predecessor, or the empty string. */
     String awaitedNode(PodInfo pod);
+
+    /** Returns whether a replica keeps its quota, although it has given up its node. */
+    boolean holdsQuotaWithoutNode();
   }
 
   HeldRoom(RoomTracker room) {
@@ -96,10 +99,10 @@ public final class HeldRoom {
     onGivenUp.accept(hold);
   }
 
-  /** Returns whether a pod is kept out by a hold that expires within minutes, unlike a turn. */
-  public boolean keepsPodsOutBriefly() {
-    return jobs.stream()
-        .anyMatch(job -> !job.keptOut.isEmpty() && (job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null));
+  /** Returns whether room is held for lost members, replicas or new nodes. Unlike a turn, such a hold has a period of its own. */
+  public boolean hasTimedHolds() {
+    return jobs.stream().anyMatch(job -> job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null)
+        || (turns != null && turns.holdsQuotaWithoutNode());
   }
 
   /** Returns whether no room is held. */

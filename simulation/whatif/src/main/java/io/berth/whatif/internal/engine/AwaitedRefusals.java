@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.PendingPod.Place;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.waiting.Refusal;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a run going while a pending pod is refused its victims for a short time only. A longer wait is no answer to whether the pod
  * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}, and for the end of a hold for lost
- * members, replicas or new nodes that keeps a pod out.
+ * members, replicas or new nodes while pods are pending.
  */
 final class AwaitedRefusals implements SimulationFeature {
   static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
@@ -103,7 +104,13 @@ final class AwaitedRefusals implements SimulationFeature {
   }
 
   private boolean hasShortTimers(SchedulerServices of, Instant now) {
-    return of.pendingTimers.lastBeyond(now) || (of.held.keepsPodsOutBriefly() && now.isBefore(loops.lastChangeAt().plus(LONGEST_WAIT)));
+    return of.pendingTimers.lastBeyond(now)
+        || (arePodsPending() && of.held.hasTimedHolds() && now.isBefore(loops.lastChangeAt().plus(LONGEST_WAIT)));
+  }
+
+  private boolean arePodsPending() {
+    var queue = assembly.scheduler().queue();
+    return queue.count(Place.UNSCHEDULABLE) + queue.count(Place.GATED) > 0;
   }
 
   /** Warns of the first refusal that the run has not waited for. */

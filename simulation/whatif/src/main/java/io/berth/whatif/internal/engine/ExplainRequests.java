@@ -85,7 +85,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
   private Stream<Explained> explain(String key) {
     Optional<Explanation> explanation = world.explanations().explain(key);
     if (explanation.isEmpty() && hasEnded(key)) {
-      String advice = "only a page of the run has the verdicts of its cycles; or " + END_EARLIER;
+      String advice = END_EARLIER + ", or see the verdicts of its cycles on the run's page";
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", "the pod has ended before the run did", advice));
     } else if (explanation.isEmpty()) {
       String served = String.join(", ", world.schedulerNames());

@@ -290,8 +290,7 @@ public final class Simulation {
     Caveats.tellIgnoredDevices(world.cluster().events(), out);
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
-    world.warnOfTimedRefusals(out);
-    warnOfAwaitedReleases(out);
+    warnOfWaits(out);
     Caveats.warnOfPodsWithoutDevices(world.cluster(), out);
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
     plane.warnOfIdleWorkloads(known, out);
@@ -302,8 +301,9 @@ public final class Simulation {
         loss -> out.warning("alternative of " + loss.subject(), new Problem(null, "Pod " + loss.subject(), "", loss.description(), "")));
   }
 
-  /** Warns if a pending pod waits only for the release of a custom plugin's resource. */
-  public void warnOfAwaitedReleases(Problems out) {
+  /** Warns of what a pending pod may wait for beyond the run: a later eviction, or the release of a custom plugin's resource. */
+  public void warnOfWaits(Problems out) {
+    world.warnOfTimedRefusals(out);
     AwaitedReleases.warn(world, this::pending, out);
   }
 

@@ -466,6 +466,10 @@ public final class World implements AutoCloseable {
   /** Has {@link #settle} also wait for minimum run times and the like. Call it before the start, unless the question is about the present. */
   public void awaitTimedRefusals() {
     refusals.enable();
+  }
+
+  /** Has {@link #settle} also wait for the evictions of broken gangs. */
+  public void awaitGangEvictions() {
     gangEvictions.enable();
   }
 

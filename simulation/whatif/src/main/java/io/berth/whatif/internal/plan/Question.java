@@ -289,7 +289,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Function<Set<String>, ManualRun.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {
       Simulation simulation = inquiry.startForPlan(nodes, emptied);
       ManualRun.Outcome outcome = manualRun.apply(simulation).play(found.procedure);
-      simulation.warnOfAwaitedReleases(problems);
+      simulation.warnOfWaits(problems);
       return outcome.harming(forecast.harmedBy(plan, simulation));
     });
 

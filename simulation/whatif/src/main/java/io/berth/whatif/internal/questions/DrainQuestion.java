@@ -77,7 +77,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
       } else {
         blocked.add(failure);
       }
-      simulation.warnOfAwaitedReleases(inquiry.problems());
+      simulation.warnOfWaits(inquiry.problems());
       runOnce.addAll(simulation.controlPlane().nodes().lostRunOncePods());
       simulation = inquiry.again().start(Set.copyOf(order));
     }

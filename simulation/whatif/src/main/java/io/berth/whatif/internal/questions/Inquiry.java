@@ -12,7 +12,6 @@ import io.berth.manifests.Problems;
 import io.berth.opsche.Opsche;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.whatif.internal.engine.PendingReasons;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
@@ -53,6 +52,7 @@ public record Inquiry(
     SimulationInput input,
     UnderWay underWay,
     SchedulerConfiguration configuration,
+    boolean awaitsGangEvictions,
     long seed,
     Progress progress,
     Problems problems,
@@ -71,7 +71,8 @@ public record Inquiry(
     var underWay = new UnderWay(input);
     renderer.countOn(underWay.description());
     underWay.warnOfDoubts(problems);
-    var inquiry = new Inquiry(input, underWay, configuration, seed, progress, problems, renderer, new LinkedHashMap<>(), new ArrayList<>());
+    var inquiry =
+        new Inquiry(input, underWay, configuration, true, seed, progress, problems, renderer, new LinkedHashMap<>(), new ArrayList<>());
     try {
       return Optional.of(question.answer(inquiry)).filter(answer -> !problems.hasErrors());
     } catch (UnanswerableException reported) {
@@ -133,6 +134,9 @@ public record Inquiry(
     if (awaitsTimedRefusals) {
       world.awaitTimedRefusals();
     }
+    if (awaitsTimedRefusals && awaitsGangEvictions) {
+      world.awaitGangEvictions();
+    }
     world.refusePodsOf(underWay.workloads().unexplainedRefusals());
     Simulation simulation = Simulation.load(input, world, progress, problems);
     if (simulation == null) {
@@ -166,7 +170,8 @@ public record Inquiry(
   /** Closes the earlier simulations, and returns an inquiry whose simulations add only new guesses to the answer. */
   Inquiry again() {
     closeWorlds();
-    return new Inquiry(input, underWay, configuration, seed, progress, problems.forRepetition(), renderer, loops, worlds);
+    return new Inquiry(input, underWay, configuration, awaitsGangEvictions, seed, progress, problems.forRepetition(), renderer, loops,
+        worlds);
   }
 
   /** Like {@link #again}, but keeps the oldest open simulation, from which the answer is read. */
@@ -175,7 +180,8 @@ public record Inquiry(
       worlds.remove(worlds.size() - 1).close();
     }
     return new Inquiry(
-        input, underWay, configuration, otherSeed, progress, problems.forRepetition(), renderer, new LinkedHashMap<>(), worlds);
+        input, underWay, configuration, awaitsGangEvictions, otherSeed, progress, problems.forRepetition(), renderer, new LinkedHashMap<>(),
+        worlds);
   }
 
   /** A plugin that carries a user's eviction rules cannot leave its profile. */
@@ -187,15 +193,14 @@ public record Inquiry(
     return builder.isEnabled(DefaultPreemption.NAME) ? builder.disable(DefaultPreemption.NAME) : builder;
   }
 
-  /** Returns the same inquiry with a scheduler that neither preempts, reclaims, moves pods nor evicts broken gangs. */
+  /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
   Inquiry withoutEvictions() {
     SchedulerConfiguration base = configuration.without(Opsche.NAME);
     List<Profile> profiles = base.profiles().stream().map(Inquiry::withoutPreemption)
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
-        .map(each -> each.isEnabled(StaleGangEviction.NAME) ? each.disable(StaleGangEviction.NAME) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, underWay, base.withProfiles(profiles), seed, progress, problems, renderer, loops, worlds);
+    return new Inquiry(input, underWay, base.withProfiles(profiles), false, seed, progress, problems, renderer, loops, worlds);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */

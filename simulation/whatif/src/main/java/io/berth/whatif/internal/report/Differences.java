@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.report;
 
+import io.berth.manifests.internal.HelmHooks;
 import io.berth.whatif.internal.workload.Applier;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.internal.workload.PodHistory.Replica;
 import io.berth.whatif.internal.workload.PodStates;
+import io.berth.whatif.internal.workload.Workloads;
 import io.berth.whatif.result.PodChange;
 import io.berth.whatif.result.PodChange.Kind;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -40,7 +42,8 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
   public static Differences since(
       Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, Map<String, String> writtenSubjects, ControlPlane plane) {
     Predicate<Pod> isApplied =
-        pod -> plane.owners(pod).anyMatch(owner -> applied.getOrDefault(owner, Applier.Result.UNCHANGED) != Applier.Result.UNCHANGED);
+        pod -> !HelmHooks.isHook(Workloads.root(pod, plane.cluster()))
+            && plane.owners(pod).anyMatch(owner -> applied.getOrDefault(owner, Applier.Result.UNCHANGED) != Applier.Result.UNCHANGED);
     List<PodChange> entries =
         plane.history().all().stream()
             .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), replica, isApplied)))
@@ -66,7 +69,7 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
     return PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
   }
 
-  /** A pod that has done its work counts as if it still ran. A Job that was not applied would have created its further pods in any case. */
+  /** A pod that has done its work counts as if it still ran. If it is new, it counts only for a workload that was applied. */
   private static @Nullable PodChange entry(@Nullable Pod before, Replica replica, Predicate<Pod> isApplied) {
     Pod after = isPresent(replica) ? replica.pod() : null;
     if (before != null && !hasSucceeded(before)) {
