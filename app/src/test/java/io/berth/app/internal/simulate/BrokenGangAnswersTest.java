@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gang of two must run in one zone, and starts in {@code a}. After the loss of a node, it can start in {@code b} only as a whole. */
 final class BrokenGangAnswersTest {
@@ -64,8 +66,10 @@ final class BrokenGangAnswersTest {
     assertThat(askWithZoneB("-1s", "--drain", "a1")).contains("0 of 1 node can be drained").doesNotContain("may be evicted");
   }
 
-  @Test
-  void headroomEvictsNothing() throws IOException {
-    assertThat(simulate(broken(), "5m", "--headroom", new Sample().pod("web", 1, "", "").writeTo(folder))).contains("room for 2 more");
+  @ParameterizedTest
+  @ValueSource(strings = {"0s", "5m"})
+  void headroomEvictsNothing(String gracePeriod) throws IOException {
+    assertThat(simulate(broken(), gracePeriod, "--headroom", new Sample().pod("web", 1, "", "").writeTo(folder)))
+        .contains("room for 2 more");
   }
 }

@@ -22,6 +22,7 @@ final class AwaitedGangEvictions implements SimulationFeature {
 
   private final Loops loops;
   private boolean enabled;
+  private boolean sparesAll;
   private @Nullable BrokenGangs gangs;
 
   AwaitedGangEvictions(Loops loops) {
@@ -32,12 +33,17 @@ final class AwaitedGangEvictions implements SimulationFeature {
     enabled = true;
   }
 
+  void spareAll() {
+    sparesAll = true;
+  }
+
   @Override
   public Profile adapt(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> EVICTING_PLUGINS.contains(plugin.name()))
         .forEach(plugin -> builder.replace(plugin.name(), handle -> {
           gangs = BrokenGangs.of(handle);
+          BrokenGangs.of(handle).spareWhile((_, _) -> sparesAll);
           return plugin.factory().create(handle);
         }));
     return builder.build();

@@ -473,6 +473,11 @@ public final class World implements AutoCloseable {
     gangEvictions.enable();
   }
 
+  /** Keeps the scheduler from evicting any broken gang. */
+  public void spareBrokenGangs() {
+    gangEvictions.spareAll();
+  }
+
   void warnOfTimedRefusals(Problems problems) {
     refusals.warn(problems);
     gangEvictions.warn(problems);

@@ -77,7 +77,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
       } else {
         blocked.add(failure);
       }
-      simulation.warnOfWaits(inquiry.problems());
+      simulation.warnOfWaits(inquiry.problems().forRepetition());
       runOnce.addAll(simulation.controlPlane().nodes().lostRunOncePods());
       simulation = inquiry.again().start(Set.copyOf(order));
     }

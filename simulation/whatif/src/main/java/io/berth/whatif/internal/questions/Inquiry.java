@@ -52,7 +52,7 @@ public record Inquiry(
     SimulationInput input,
     UnderWay underWay,
     SchedulerConfiguration configuration,
-    boolean awaitsGangEvictions,
+    boolean evictsBrokenGangs,
     long seed,
     Progress progress,
     Problems problems,
@@ -134,7 +134,9 @@ public record Inquiry(
     if (awaitsTimedRefusals) {
       world.awaitTimedRefusals();
     }
-    if (awaitsTimedRefusals && awaitsGangEvictions) {
+    if (!evictsBrokenGangs) {
+      world.spareBrokenGangs();
+    } else if (awaitsTimedRefusals) {
       world.awaitGangEvictions();
     }
     world.refusePodsOf(underWay.workloads().unexplainedRefusals());
@@ -170,7 +172,7 @@ public record Inquiry(
   /** Closes the earlier simulations, and returns an inquiry whose simulations add only new guesses to the answer. */
   Inquiry again() {
     closeWorlds();
-    return new Inquiry(input, underWay, configuration, awaitsGangEvictions, seed, progress, problems.forRepetition(), renderer, loops,
+    return new Inquiry(input, underWay, configuration, evictsBrokenGangs, seed, progress, problems.forRepetition(), renderer, loops,
         worlds);
   }
 
@@ -180,7 +182,7 @@ public record Inquiry(
       worlds.remove(worlds.size() - 1).close();
     }
     return new Inquiry(
-        input, underWay, configuration, awaitsGangEvictions, otherSeed, progress, problems.forRepetition(), renderer, new LinkedHashMap<>(),
+        input, underWay, configuration, evictsBrokenGangs, otherSeed, progress, problems.forRepetition(), renderer, new LinkedHashMap<>(),
         worlds);
   }
 
@@ -193,7 +195,7 @@ public record Inquiry(
     return builder.isEnabled(DefaultPreemption.NAME) ? builder.disable(DefaultPreemption.NAME) : builder;
   }
 
-  /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
+  /** Returns the same inquiry with a scheduler that neither preempts, reclaims, moves pods nor evicts broken gangs. */
   Inquiry withoutEvictions() {
     SchedulerConfiguration base = configuration.without(Opsche.NAME);
     List<Profile> profiles = base.profiles().stream().map(Inquiry::withoutPreemption)
