@@ -284,11 +284,6 @@ final class Turns implements HeldRoom.TurnGiver {
     return queues.nodeOfPredecessor(pod);
   }
 
-  @Override
-  public boolean holdsQuotaWithoutNode() {
-    return replicaHolds != null && replicaHolds.holdsQuotaWithoutNode();
-  }
-
   private void reviewIfMember(PodInfo pod) {
     if (turnOf(pod) != null || limitTurns.isFor(pod) || noticeOfNewNodes(pod) != null) {
       reviewAt(handle.timers().now());

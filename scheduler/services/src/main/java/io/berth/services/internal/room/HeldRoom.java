@@ -76,9 +76,6 @@ public final class HeldRoom {
 
     /** Returns the node on which the pod has waited for the room of its predecessor, or the empty string. */
     String awaitedNode(PodInfo pod);
-
-    /** Returns whether a replica keeps its quota, although it has given up its node. */
-    boolean holdsQuotaWithoutNode();
   }
 
   HeldRoom(RoomTracker room) {
@@ -97,12 +94,6 @@ public final class HeldRoom {
 
   void givenUp(RoomHold hold) {
     onGivenUp.accept(hold);
-  }
-
-  /** Returns whether room is held for lost members, replicas or new nodes. Unlike a turn, such a hold has a period of its own. */
-  public boolean hasTimedHolds() {
-    return jobs.stream().anyMatch(job -> job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null)
-        || (turns != null && turns.holdsQuotaWithoutNode());
   }
 
   /** Returns whether no room is held. */

@@ -8,7 +8,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.resize.plugins.QueueCapacity;
-import io.berth.scheduler.PendingPod.Place;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.waiting.Refusal;
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a run going while a pending pod is refused its victims for a short time only. A longer wait is no answer to whether the pod
- * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}, and for the end of a hold for lost
- * members, replicas or new nodes while pods are pending.
+ * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}.
  */
 final class AwaitedRefusals implements SimulationFeature {
   static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
@@ -34,7 +32,7 @@ final class AwaitedRefusals implements SimulationFeature {
   private final Map<String, Timed> byPod = new HashMap<>();
   private final TreeSet<Timed> byEnd = new TreeSet<>(Comparator.comparing(Timed::until).thenComparing(each -> each.pod().key()));
   private boolean enabled;
-  private @Nullable SchedulerServices services;
+  private @Nullable PendingPluginTimers pendingTimers;
 
   private record Timed(PodInfo pod, Instant until, String rule) {}
 
@@ -52,9 +50,8 @@ final class AwaitedRefusals implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
         .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
-          SchedulerServices found = SchedulerServices.of(handle);
-          found.refusals.addListener(this::changed);
-          services = found;
+          SchedulerServices.of(handle).refusals.addListener(this::changed);
+          pendingTimers = SchedulerServices.of(handle).pendingTimers;
           return plugin.factory().create(handle);
         }));
     return builder.build();
@@ -100,17 +97,7 @@ final class AwaitedRefusals implements SimulationFeature {
     Timed first = first();
     Instant now = assembly.time().now();
     boolean endsSoon = first != null && !first.until().isAfter(now.plus(LONGEST_WAIT));
-    return !loops.isActive() && (endsSoon || (enabled && services != null && hasShortTimers(services, now)));
-  }
-
-  private boolean hasShortTimers(SchedulerServices of, Instant now) {
-    return of.pendingTimers.lastBeyond(now)
-        || (arePodsPending() && of.held.hasTimedHolds() && now.isBefore(loops.lastChangeAt().plus(LONGEST_WAIT)));
-  }
-
-  private boolean arePodsPending() {
-    var queue = assembly.scheduler().queue();
-    return queue.count(Place.UNSCHEDULABLE) + queue.count(Place.GATED) > 0;
+    return !loops.isActive() && (endsSoon || (enabled && pendingTimers != null && pendingTimers.lastBeyond(now)));
   }
 
   /** Warns of the first refusal that the run has not waited for. */
