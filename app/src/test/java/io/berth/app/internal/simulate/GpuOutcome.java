@@ -15,6 +15,11 @@ record GpuOutcome(JsonNode report) {
     return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, options)));
   }
 
+  /** Plays the story until nothing changes any more. */
+  static GpuOutcome settled(GpuStory story, Path folder) throws IOException {
+    return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, "--timeline", "-o", "json")));
+  }
+
   /** Plays the story with a scheduler that is killed at this time, and starts again two seconds later. */
   static GpuOutcome withRestart(Duration at, GpuStory story, String until, Path folder) throws IOException {
     System.setProperty("berth.internal.restarts", Long.toString(at.toMillis()));

@@ -291,6 +291,7 @@ class GpuServicesScenarioTest {
         .step("20m", "drain: n0");
 
     assertThat(play(story).starts("book")).containsExactly(23);
+    assertThat(GpuOutcome.settled(story, folder).starts("book")).containsExactly(23);
     assertThat(play(story.step("22m", "uncordon: n0")).starts("llm")).containsExactly(0, 22);
   }
 

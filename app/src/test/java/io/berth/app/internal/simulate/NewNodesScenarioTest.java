@@ -90,6 +90,11 @@ class NewNodesScenarioTest {
   }
 
   @Test
+  void aRunWithoutAnEndWaitsUntilTheHoldExpires() throws IOException {
+    assertThat(GpuOutcome.settled(besideSmallJob(gang(2), ""), folder).starts("small")).containsExactly(9);
+  }
+
+  @Test
   void aRestartNeitherEndsNorExtendsTheHold() throws IOException {
     assertThat(GpuOutcome.withRestart(Duration.ofMinutes(6), besideSmallJob(gang(2), ""), "14m", folder).starts("small"))
         .containsExactly(9);

@@ -129,6 +129,10 @@ final class ReplicaHolds {
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
   }
 
+  boolean holdsQuotaWithoutNode() {
+    return vacancies.all().anyMatch(Vacancy::holdsOnlyQuota);
+  }
+
   /** Needs the given-up nodes first. A vacancy that this scheduler has already keeps the result of its own reviews, which is newer. */
   private void restore(StoredVacancy entry) {
     Vacancy place = entry.restore(handle);

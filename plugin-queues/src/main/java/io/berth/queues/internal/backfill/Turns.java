@@ -132,6 +132,8 @@ final class Turns implements HeldRoom.TurnGiver {
         : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
     HoldMetrics.publish(handle, queues, turns);
     services.loopFailures.register(LOOP);
+    services.pendingTimers.findExpiringHoldsWith(
+        () -> services.held.hasExpiringHolds() || (replicaHolds != null && replicaHolds.holdsQuotaWithoutNode()));
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
     pods = handle.usage(PodState::of);
     pods.addListener(this::charged);

@@ -96,6 +96,11 @@ public final class HeldRoom {
     onGivenUp.accept(hold);
   }
 
+  /** Returns whether room is held for lost members, replicas or new nodes. */
+  public boolean hasExpiringHolds() {
+    return jobs.stream().anyMatch(job -> job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null);
+  }
+
   /** Returns whether no room is held. */
   public boolean isEmpty() {
     return byNode.isEmpty();

@@ -39,14 +39,10 @@ final class AwaitedGangEvictions implements SimulationFeature {
 
   @Override
   public Profile adapt(Profile profile) {
-    Profile.Builder builder = profile.toBuilder();
-    profile.plugins().stream().filter(plugin -> EVICTING_PLUGINS.contains(plugin.name()))
-        .forEach(plugin -> builder.replace(plugin.name(), handle -> {
-          gangs = BrokenGangs.of(handle);
-          BrokenGangs.of(handle).spareWhile((_, _) -> sparesAll);
-          return plugin.factory().create(handle);
-        }));
-    return builder.build();
+    return PluginHooks.beforeCreation(profile, EVICTING_PLUGINS, handle -> {
+      gangs = BrokenGangs.of(handle);
+      gangs.spareWhile((_, _) -> sparesAll);
+    });
   }
 
   private Optional<BrokenGangs.Eviction> next() {

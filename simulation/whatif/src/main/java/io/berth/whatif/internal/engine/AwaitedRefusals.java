@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +48,10 @@ final class AwaitedRefusals implements SimulationFeature {
 
   @Override
   public Profile adapt(Profile profile) {
-    Profile.Builder builder = profile.toBuilder();
-    profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
-        .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
-          SchedulerServices.of(handle).refusals.addListener(this::changed);
-          pendingTimers = SchedulerServices.of(handle).pendingTimers;
-          return plugin.factory().create(handle);
-        }));
-    return builder.build();
+    return PluginHooks.beforeCreation(profile, Set.of(QueueCapacity.NAME), handle -> {
+      SchedulerServices.of(handle).refusals.addListener(this::changed);
+      pendingTimers = SchedulerServices.of(handle).pendingTimers;
+    });
   }
 
   private void changed(PodInfo pod, @Nullable Refusal refusal) {

@@ -5,6 +5,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.SchedulerServices;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Spares a job log the attempts that would only renew a waiting pod's message. With {@code Backfill}, pods are ordered by age, so a failed
@@ -20,12 +21,7 @@ final class FewerRetries implements SimulationFeature {
 
   @Override
   public Profile adapt(Profile profile) {
-    Profile.Builder builder = profile.toBuilder();
-    profile.plugins().stream().filter(plugin -> plugin.name().equals(Backfill.NAME))
-        .forEach(plugin -> builder.replace(Backfill.NAME, handle -> {
-          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(1));
-          return plugin.factory().create(handle);
-        }));
-    return builder.build();
+    return PluginHooks.beforeCreation(profile, Set.of(Backfill.NAME),
+        handle -> SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(1)));
   }
 }

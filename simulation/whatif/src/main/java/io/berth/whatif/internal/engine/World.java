@@ -90,6 +90,7 @@ public final class World implements AutoCloseable {
   private final JobReports jobs;
   private final AwaitedRefusals refusals;
   private final AwaitedGangEvictions gangEvictions;
+  private final AwaitedHolds holds;
 
   private @Nullable SelectiveRetries selectiveRetries;
   private Runnable beforeStart = () -> {};
@@ -134,6 +135,7 @@ public final class World implements AutoCloseable {
     jobs = assembly.join(new JobReports(time, new JobLedger(time, gangs, resizes), requests));
     refusals = assembly.join(new AwaitedRefusals(assembly, loops));
     gangEvictions = assembly.join(new AwaitedGangEvictions(loops));
+    holds = assembly.join(new AwaitedHolds(assembly, loops));
   }
 
   private static World create(SchedulerConfiguration configuration, Pace pace, boolean watching, Instant start, long seed) {
@@ -457,9 +459,10 @@ public final class World implements AutoCloseable {
     return (idle() && !binding) || nextEvent.isAfter(since.plus(binding ? LONGEST_BINDING : patience));
   }
 
-  /** Settles, and also waits for the pods that have a run time. Questions do not: they are about pods that run side by side. */
+  /** Settles, and also waits for run times and for holds that expire. Questions do not: they are about pods that run side by side. */
   void runToEnd(Runnable look) {
     controllers.awaitRunTimes();
+    holds.enable();
     settle(look);
   }
 

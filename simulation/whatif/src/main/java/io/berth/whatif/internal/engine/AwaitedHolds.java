@@ -1,0 +1,47 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.framework.Profile;
+import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.PendingPod.Place;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.PendingPluginTimers;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a run going while room is held for a lost member, a replica or a starting gang, since a pending pod may get it afterwards. Capacity
+ * questions do not wait: they change the cluster step by step, and minutes between two steps would change the order of the pending pods.
+ */
+final class AwaitedHolds implements SimulationFeature {
+  private final Assembly assembly;
+  private final Loops loops;
+  private boolean enabled;
+  private @Nullable PendingPluginTimers timers;
+
+  AwaitedHolds(Assembly assembly, Loops loops) {
+    this.assembly = assembly;
+    this.loops = loops;
+  }
+
+  void enable() {
+    enabled = true;
+  }
+
+  @Override
+  public Profile adapt(Profile profile) {
+    return PluginHooks.beforeCreation(profile, Set.of(QueueCapacity.NAME, Backfill.NAME),
+        handle -> timers = SchedulerServices.of(handle).pendingTimers);
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return enabled && timers != null && !loops.isActive() && arePodsPending() && timers.hasExpiringHolds()
+        && assembly.time().now().isBefore(loops.lastChangeAt().plus(AwaitedRefusals.LONGEST_WAIT));
+  }
+
+  private boolean arePodsPending() {
+    var queue = assembly.scheduler().queue();
+    return queue.count(Place.UNSCHEDULABLE) + queue.count(Place.GATED) > 0;
+  }
+}
