@@ -66,6 +66,13 @@ final class BrokenGangAnswersTest {
     assertThat(askWithZoneB("-1s", "--drain", "a1")).contains("0 of 1 node can be drained").doesNotContain("may be evicted");
   }
 
+  @Test
+  void aChangeUnderWayDoesNotLowerTheHeadroomForABrokenGang() throws IOException {
+    Sample cluster = broken().pod("leaving", 0, "uid: leaving, deletionTimestamp: '2026-01-01T00:00:20Z'", "nodeName: a2");
+
+    assertThat(simulate(cluster, "5m", "--headroom", new Sample().pod("web", 1, "", "").writeTo(folder))).contains("room for 2 more");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"0s", "5m"})
   void headroomEvictsNothing(String gracePeriod) throws IOException {

@@ -295,6 +295,15 @@ class GpuServicesScenarioTest {
     assertThat(play(story.step("22m", "uncordon: n0")).starts("llm")).containsExactly(0, 22);
   }
 
+  @Test
+  void aHoldThatOutlastsARunWithoutAnEndIsAGuess() throws IOException {
+    GpuStory story = oneNode(false, 4, -1).node(1, "").at("0s", llm(Style.STATEFUL).pods(1)).at("1m", notebook("book", "serving", 1))
+        .step("20m", "drain: n0");
+
+    assertThat(story.simulate(folder)).doesNotContain("may start later");
+    assertThat(story.withArg("Backfill", "replicaHold: 1h").simulate(folder)).contains("- pending pods may start later");
+  }
+
   private static Work ofSize(int gpus, int pods, int graceSeconds) {
     return deployment("llm", "serving", gpus).pods(pods).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
   }

@@ -184,6 +184,7 @@ public final class Session {
     if (until == null) {
       world.awaitTimedRefusals();
       world.awaitGangEvictions();
+      world.awaitHolds();
     } else {
       script.warnOfStepsAfter(until, problems);
     }

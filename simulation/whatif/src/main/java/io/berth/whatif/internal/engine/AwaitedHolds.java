@@ -1,6 +1,8 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Profile;
+import io.berth.manifests.Problem;
+import io.berth.manifests.Problems;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.PendingPod.Place;
@@ -36,8 +38,19 @@ final class AwaitedHolds implements SimulationFeature {
 
   @Override
   public boolean isAwaited() {
-    return enabled && timers != null && !loops.isActive() && arePodsPending() && timers.hasExpiringHolds()
-        && assembly.time().now().isBefore(loops.lastChangeAt().plus(AwaitedRefusals.LONGEST_WAIT));
+    return mayKeepPodsOut() && assembly.time().now().isBefore(loops.lastChangeAt().plus(AwaitedRefusals.LONGEST_WAIT));
+  }
+
+  /** Warns of a hold that has outlasted the run. */
+  void warn(Problems problems) {
+    if (mayKeepPodsOut()) {
+      String what = "pending pods may start later, when the room of a lost member, a replica or a starting gang is given up";
+      problems.guess("expiring holds", new Problem(null, "", "", what, "a run with --until lets more time pass"));
+    }
+  }
+
+  private boolean mayKeepPodsOut() {
+    return enabled && timers != null && !loops.isActive() && arePodsPending() && timers.hasExpiringHolds();
   }
 
   private boolean arePodsPending() {

@@ -459,10 +459,9 @@ public final class World implements AutoCloseable {
     return (idle() && !binding) || nextEvent.isAfter(since.plus(binding ? LONGEST_BINDING : patience));
   }
 
-  /** Settles, and also waits for run times and for holds that expire. Questions do not: they are about pods that run side by side. */
+  /** Settles, and also waits for the pods that have a run time. Questions do not: they are about pods that run side by side. */
   void runToEnd(Runnable look) {
     controllers.awaitRunTimes();
-    holds.enable();
     settle(look);
   }
 
@@ -476,6 +475,11 @@ public final class World implements AutoCloseable {
     gangEvictions.enable();
   }
 
+  /** Has {@link #settle} also wait for holds that expire. */
+  public void awaitHolds() {
+    holds.enable();
+  }
+
   /** Keeps the scheduler from evicting any broken gang. */
   public void spareBrokenGangs() {
     gangEvictions.spareAll();
@@ -484,6 +488,7 @@ public final class World implements AutoCloseable {
   void warnOfTimedRefusals(Problems problems) {
     refusals.warn(problems);
     gangEvictions.warn(problems);
+    holds.warn(problems);
   }
 
   JobReports jobs() {

@@ -59,7 +59,8 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   private static final int MAX_BATCH = 512;
 
   @Override
-  public Headroom answer(Inquiry inquiry) {
+  public Headroom answer(Inquiry given) {
+    Inquiry inquiry = given.sparingBrokenGangs();
     Simulation simulation = inquiry.withoutEvictions().start(Set.of());
     InMemoryCluster cluster = simulation.world().cluster();
     CustomWorkloads.Expansion expansion = CustomReplicas.expand(

@@ -195,14 +195,18 @@ public record Inquiry(
     return builder.isEnabled(DefaultPreemption.NAME) ? builder.disable(DefaultPreemption.NAME) : builder;
   }
 
-  /** Returns the same inquiry with a scheduler that neither preempts, reclaims, moves pods nor evicts broken gangs. */
+  Inquiry sparingBrokenGangs() {
+    return new Inquiry(input, underWay, configuration, false, seed, progress, problems, renderer, loops, worlds);
+  }
+
+  /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
   Inquiry withoutEvictions() {
     SchedulerConfiguration base = configuration.without(Opsche.NAME);
     List<Profile> profiles = base.profiles().stream().map(Inquiry::withoutPreemption)
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, underWay, base.withProfiles(profiles), false, seed, progress, problems, renderer, loops, worlds);
+    return new Inquiry(input, underWay, base.withProfiles(profiles), evictsBrokenGangs, seed, progress, problems, renderer, loops, worlds);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */
