@@ -1,0 +1,76 @@
+package io.berth.queues.scenarios.queues;
+
+import static io.berth.queues.scenarios.queues.SharedCluster.SETTLE;
+import static io.berth.queues.scenarios.queues.SharedCluster.evicted;
+import static io.berth.queues.scenarios.queues.SharedCluster.in;
+import static io.berth.queues.scenarios.queues.SharedCluster.many;
+import static io.berth.queues.scenarios.queues.SharedCluster.placed;
+import static io.berth.queues.scenarios.queues.SharedCluster.queue;
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.scenario.Scenario;
+import io.berth.testkit.PodFixture;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A semi-preemptible gang of queue {@code b} that needs two pods, and whose status names no core. */
+final class SemiPreemptibleScenarioTest {
+  private static final Duration LONG = Duration.ofMinutes(10);
+
+  private static Scenario cluster(int gpus, int quotaOfGang) {
+    return SharedCluster.cluster(gpus).using(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .with(queue("a", "", gpus), queue("b", "", quotaOfGang), gang("b"));
+  }
+
+  private static KaiPodGroup gang(String queue) {
+    return KaiPodGroup.of("default", "job", queue).withMinMember(2).withPreemptibility("semi-preemptible");
+  }
+
+  private static PodFixture member(PodFixture pod) {
+    return pod.annotation(KaiPodGroup.ANNOTATION, "job");
+  }
+
+  private static PodFixture[] members(int count) {
+    return many("b", count, SemiPreemptibleScenarioTest::member);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aReclaimTakesThePodsThatBorrowBeyondTheMinimum(int quota) {
+    cluster(5, quota).arrives(members(5)).after(LONG).then(placed("b", 5)).arrives(many("a", 5)).after(LONG)
+        .then(placed("b", quota)).then(placed("a", 5 - quota)).run();
+  }
+
+  @Test
+  void anUrgentJobOfTheQueueEvictsTheLaterPodsButNotTheMinimum() {
+    cluster(4, 4).arrives(member(in("b", "y", 1)), member(in("b", "z", 1))).after(SETTLE).arrives(members(2)).after(LONG)
+        .arrives(in("b", "whole", 4).priority(9)).after(LONG).then(evicted())
+        .when("it is withdrawn", stage -> stage.delete("whole")).arrives(in("b", "half", 2).priority(9)).after(LONG)
+        .then(evicted("b0", "b1")).then(placed("half", 1)).run();
+  }
+
+  @Test
+  void theMinimumWaitsForItsQuota() {
+    cluster(4, 1).arrives(members(4)).after(LONG).then(placed("b", 0))
+        .then(stage -> assertThat(stage.pod("b0")).isHeldBecause("NonPreemptibleOverQuota"))
+        .when("the quota rises", stage -> stage.update(queue("b", "", 2))).after(SETTLE).then(placed("b", 4)).run();
+  }
+
+  /** The pods are bound in one second, and the name of the large one sorts first. */
+  @Test
+  void aLargeBorrowerStaysOutOfTheCoreWhileSmallPodsThatStartedWithItSuffice() {
+    cluster(7, 2).arrives(member(in("b", "b-large", 4)), member(in("b", "b0", 1)), member(in("b", "b1", 1)), member(in("b", "b2", 1)))
+        .after(LONG).then(placed("b", 4)).when("a pod of the core ends", stage -> stage.delete("b0")).after(LONG)
+        .arrives(in("a", "owner", 5)).after(LONG).then(evicted("b-large")).then(placed("owner", 1)).run();
+  }
+
+  @Test
+  void theOtherPodsBecomeTheCoreWhenTheFirstOnesHaveGone() {
+    cluster(4, 4).arrives(members(4)).after(LONG).when("two end", stage -> stage.delete("b0").delete("b1")).after(LONG)
+        .arrives(in("b", "urgent", 3).priority(9)).after(LONG).then(evicted()).then(placed("urgent", 0)).run();
+  }
+}

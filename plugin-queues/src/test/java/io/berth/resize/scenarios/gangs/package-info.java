@@ -1,5 +1,0 @@
-/** Scenarios of gangs in each format, of gangs in queues, and of backfill. */
-@NullMarked
-package io.berth.resize.scenarios.gangs;
-
-import org.jspecify.annotations.NullMarked;

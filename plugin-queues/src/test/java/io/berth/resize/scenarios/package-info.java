@@ -1,5 +1,0 @@
-/** The profile of the scenarios in the packages below. */
-@NullMarked
-package io.berth.resize.scenarios;
-
-import org.jspecify.annotations.NullMarked;
