@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Runs {@code berth simulate} on the sample inputs in {@code src/test/resources/cases}, one folder per case. */
-final class Cases {
+public final class Cases {
   private Cases() {}
 
-  static Path folder(String name) {
+  public static Path folder(String name) {
     return Path.of("src/test/resources/cases", name);
   }
 
   /** Runs as if the case's folder were the working directory: file names in arguments and output are relative to it. */
-  static Ran simulate(String name, String... args) {
+  public static Ran simulate(String name, String... args) {
     Path folder = folder(name);
     Stream<String> resolved = Stream.of(args).map(arg -> Files.exists(folder.resolve(arg)) ? folder.resolve(arg).toString() : arg);
     Ran ran = Ran.berth(Stream.concat(Stream.of("simulate"), resolved).toArray(String[]::new));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs the schedulers of a test class in the mode that computes each shortcut again. */
-final class CheckedShortcuts implements BeforeAllCallback, AfterAllCallback {
+public final class CheckedShortcuts implements BeforeAllCallback, AfterAllCallback {
   private String before = "false";
 
   @Override

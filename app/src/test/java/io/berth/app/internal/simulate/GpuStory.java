@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A small cluster with the shipped {@code gpu-cluster.yaml}, and the workloads that are created in it over time. */
-final class GpuStory {
+public final class GpuStory {
   private final Sample objects = new Sample();
   private final StringBuilder script = new StringBuilder();
   private final List<String> options = new ArrayList<>();
@@ -25,7 +25,7 @@ final class GpuStory {
   private boolean extendedResource;
   private int nodes;
 
-  GpuStory() {
+  public GpuStory() {
     Map.of("inference", 125, "build", 100, "urgent", 75, "train", 50, "best-effort", 10).forEach((name, value) -> objects
         .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d}".formatted(name, value)));
     objects.add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: polite}, value: 50, preemptionPolicy: Never}");
@@ -33,7 +33,7 @@ final class GpuStory {
   }
 
   /** Returns a story with nodes {@code n0}, {@code n1} and so on, of eight GPUs each. */
-  static GpuStory nodes(int count) {
+  public static GpuStory nodes(int count) {
     var story = new GpuStory();
     for (int i = 0; i < count; i++) {
       story.node(8, "");
@@ -42,12 +42,12 @@ final class GpuStory {
   }
 
   /** Returns a story with one node, whose eight GPUs are given out through claims. */
-  static GpuStory nodeWithClaims() {
+  public static GpuStory nodeWithClaims() {
     return withClaims().node(8, "");
   }
 
   /** Returns a story whose nodes will give out their GPUs through claims. The model of a GPU is the name of its node. */
-  static GpuStory withClaims() {
+  public static GpuStory withClaims() {
     GpuStory story = new GpuStory().add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
     story.claims = true;
     List.of(1, 4, 8).forEach(count -> story.template("gpu-" + count, "deviceClassName: gpu, count: " + count));
@@ -55,7 +55,7 @@ final class GpuStory {
   }
 
   /** Returns a story whose pods ask for {@code nvidia.com/gpu}, which a device class provides. */
-  static GpuStory withExtendedResource() {
+  public static GpuStory withExtendedResource() {
     GpuStory story = new GpuStory()
         .add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: nvidia.com/gpu}}");
     story.claims = true;
@@ -63,14 +63,14 @@ final class GpuStory {
     return story;
   }
 
-  GpuStory template(String name, String request) {
+  public GpuStory template(String name, String request) {
     return add("""
         {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: %s},
          spec: {spec: {devices: {requests: [{name: gpu, exactly: {%s}}]}}}}""".formatted(name, request));
   }
 
   /** Adds a template whose claims get the first of these requests that fits. */
-  GpuStory alternatives(String name, String... requests) {
+  public GpuStory alternatives(String name, String... requests) {
     return add("""
         {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: %s},
          spec: {spec: {devices: {requests: [{name: gpu, firstAvailable: %s}]}}}}"""
@@ -78,21 +78,21 @@ final class GpuStory {
   }
 
   /** Returns a request for GPUs of the nodes with these numbers. */
-  static String gpusOfNodes(int count, int... nodes) {
+  public static String gpusOfNodes(int count, int... nodes) {
     return "deviceClassName: gpu, count: %d, selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].model in %s\"}}]"
         .formatted(count, IntStream.of(nodes).mapToObj("'n%d'"::formatted).toList());
   }
 
-  GpuStory add(String object) {
+  public GpuStory add(String object) {
     objects.add(object);
     return this;
   }
 
-  GpuStory node(int gpus, String labels) {
+  public GpuStory node(int gpus, String labels) {
     return node(gpus, labels, "");
   }
 
-  GpuStory node(int gpus, String labels, String spec) {
+  public GpuStory node(int gpus, String labels, String spec) {
     String name = "n" + nodes++;
     add("{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s}}, spec: {%s}, status: {allocatable: {cpu: 64, memory: 1Ti, %s}}}"
         .formatted(name, labels, spec, gpus == 0 || claims ? "" : "nvidia.com/gpu: " + gpus));
@@ -100,28 +100,28 @@ final class GpuStory {
   }
 
   /** Registers a node, which is not ready and offers no GPUs. */
-  GpuStory registers(String time, String node, String labels) {
+  public GpuStory registers(String time, String node, String labels) {
     return step(time, """
         create: {apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s}}, status: {allocatable: {cpu: 64, memory: 1Ti}},
           spec: {taints: [{key: node.cilium.io/agent-not-ready, effect: NoSchedule}]}}""".formatted(node, labels));
   }
 
   /** Lets a registered node take pods. */
-  GpuStory opens(String time, String node) {
+  public GpuStory opens(String time, String node) {
     return step(time, "patch: node/" + node + ", with: {spec: {taints: null}}");
   }
 
   /** Lets a registered node take pods, and offer eight GPUs. */
-  GpuStory starts(String time, String node) {
+  public GpuStory starts(String time, String node) {
     return opens(time, node).step(time,
         claims ? "create: " + slice(node, 8) : "patch: node/" + node + ", with: {status: {allocatable: {nvidia.com/gpu: 8}}}");
   }
 
-  GpuStory taint(String time, String node, String key) {
+  public GpuStory taint(String time, String node, String key) {
     return step(time, "patch: node/%s, with: {spec: {taints: [{key: %s, effect: NoSchedule}]}}".formatted(node, key));
   }
 
-  static String slice(String name, int gpus) {
+  public static String slice(String name, int gpus) {
     return """
         {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
          pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: %2$s}}"""
@@ -129,69 +129,69 @@ final class GpuStory {
             IntStream.range(0, gpus).mapToObj(i -> "{name: gpu-%d, attributes: {model: {string: %s}}}".formatted(i, name)).toList());
   }
 
-  GpuStory queue(String name, int quota) {
+  public GpuStory queue(String name, int quota) {
     return queue(name, quota, -1, "");
   }
 
-  GpuStory queue(String name, int quota, int limit, String spec) {
+  public GpuStory queue(String name, int quota, int limit, String spec) {
     return queue(name, quota, limit, spec, "");
   }
 
-  GpuStory queue(String name, int quota, int limit, String spec, String labels) {
+  public GpuStory queue(String name, int quota, int limit, String spec, String labels) {
     return add("""
         {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: %s, labels: {%s}}, spec: {resources: {
          cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}, gpu: {quota: %d, limit: %d, overQuotaWeight: 1}}, %s}}"""
         .formatted(name, labels, quota, limit, spec));
   }
 
-  GpuStory at(String time, Work... created) {
+  public GpuStory at(String time, Work... created) {
     return step(time, "create: " + Stream.of(created).map(work -> work.yaml(claims && !extendedResource)).toList());
   }
 
-  GpuStory step(String time, String action) {
+  public GpuStory step(String time, String action) {
     script.append("- {at: ").append(time).append(", ").append(action).append("}\n");
     return this;
   }
 
-  GpuStory apply(String time, Work changed) {
+  public GpuStory apply(String time, Work changed) {
     return step(time, "apply: " + changed.yaml(claims && !extendedResource));
   }
 
   /** Adds an argument, such as {@code replicaHold: 0s}, to the shipped configuration. */
-  GpuStory withArg(String plugin, String arg) {
+  public GpuStory withArg(String plugin, String arg) {
     argsByPlugin.merge(plugin, arg, (earlier, later) -> earlier + ", " + later);
     return this;
   }
 
   /** Enables these plugins in the place of {@code GpuCluster}. */
-  GpuStory withOnly(String... names) {
+  public GpuStory withOnly(String... names) {
     plugins = String.join("\n          - name: ", names);
     return this;
   }
 
-  GpuStory without(String plugin) {
+  public GpuStory without(String plugin) {
     disabled = "        disabled: [{name: " + plugin + "}]\n";
     return this;
   }
 
   /** Enables a plugin that plans at once, moves any number of any replicas, and closes the nodes of a plan. */
-  GpuStory withPlans() {
+  public GpuStory withPlans() {
     argsByPlugin.put("OPSche", "minPendingTime: 0s, maxMoves: 999, protectServices: false, shareNodes: false");
     options.addAll(List.of("--opsche", "scheduling-failure"));
     return this;
   }
 
-  GpuStory until(String time) {
+  public GpuStory until(String time) {
     options.addAll(List.of("--until", time));
     return this;
   }
 
-  String simulate(Path folder, String... more) throws IOException {
+  public String simulate(Path folder, String... more) throws IOException {
     return run("simulate", folder, more);
   }
 
   /** Runs a command with the files {@code config.yaml} and {@code script.yaml}, which it writes to the folder. */
-  String run(String command, Path folder, String... more) throws IOException {
+  public String run(String command, Path folder, String... more) throws IOException {
     String entries = argsByPlugin.entrySet().stream().map(entry -> "{name: " + entry.getKey() + ", args: {" + entry.getValue() + "}}")
         .collect(Collectors.joining(", ", "    pluginConfig: [", "]\n"));
     String shipped = Files.readString(GpuInput.GPU_CLUSTER).replace("name: GpuCluster", "name: " + plugins);
@@ -204,26 +204,26 @@ final class GpuStory {
   }
 
   /** Returns a Job that runs for ten hours. */
-  static Work job(String name, String queue, int gpus) {
+  public static Work job(String name, String queue, int gpus) {
     return new Work("Job", name, queue, gpus).spec("restartPolicy: Never").runs("10h");
   }
 
-  static Work deployment(String name, String queue, int gpus) {
+  public static Work deployment(String name, String queue, int gpus) {
     return new Work("Deployment", name, queue, gpus);
   }
 
-  static Work statefulSet(String name, String queue, int gpus) {
+  public static Work statefulSet(String name, String queue, int gpus) {
     return new Work("StatefulSet", name, queue, gpus);
   }
 
-  static Work notebook(String name, String queue, int gpus) {
+  public static Work notebook(String name, String queue, int gpus) {
     Work work = new Work("StatefulSet", name, queue, gpus).priority("build");
     work.podAnnotations = "berth.io/session: 'true'";
     return work;
   }
 
   /** A builder of one workload. */
-  static final class Work {
+  public static final class Work {
     private final String kind;
     private final String name;
     private final String queue;
@@ -247,101 +247,101 @@ final class GpuStory {
       this.gpus = gpus;
     }
 
-    Work namespace(String value) {
+    public Work namespace(String value) {
       namespace = value;
       return this;
     }
 
-    Work priority(String value) {
+    public Work priority(String value) {
       priority = value;
       return this;
     }
 
-    Work pods(int count) {
+    public Work pods(int count) {
       pods = count;
       return this;
     }
 
-    Work cpus(int count) {
+    public Work cpus(int count) {
       cpus = count;
       return this;
     }
 
-    Work runs(String time) {
+    public Work runs(String time) {
       podAnnotations = "berth.io/simulated-run-time: " + time;
       return this;
     }
 
-    Work spec(String field) {
+    public Work spec(String field) {
       podSpec += field + ", ";
       return this;
     }
 
-    Work strategy(String fields) {
+    public Work strategy(String fields) {
       strategy = ", strategy: {" + fields + "}";
       return this;
     }
 
-    Work updateStrategy(String fields) {
+    public Work updateStrategy(String fields) {
       strategy = ", updateStrategy: {" + fields + "}";
       return this;
     }
 
-    Work availableAfter(int seconds) {
+    public Work availableAfter(int seconds) {
       strategy += ", minReadySeconds: " + seconds;
       return this;
     }
 
-    Work inPodGroup(String group) {
+    public Work inPodGroup(String group) {
       return podAnnotated("pod-group-name: " + group);
     }
 
-    Work podAnnotated(String entry) {
+    public Work podAnnotated(String entry) {
       podAnnotations += (podAnnotations.isEmpty() ? "" : ", ") + entry;
       return this;
     }
 
-    Work podsAnnotated(String entry) {
+    public Work podsAnnotated(String entry) {
       podAnnotations += ", " + entry;
       return this;
     }
 
-    Work limit(String entry) {
+    public Work limit(String entry) {
       limits += entry + ", ";
       return this;
     }
 
-    Work claim(String template) {
+    public Work claim(String template) {
       templates.add(template);
       return this;
     }
 
-    Work sharedClaim(String claim) {
+    public Work sharedClaim(String claim) {
       sharedClaims.add(claim);
       return this;
     }
 
-    Work annotated(String entry) {
+    public Work annotated(String entry) {
       annotations += entry + ", ";
       return this;
     }
 
-    Work gang(int members) {
+    public Work gang(int members) {
       return pods(members).annotated("kai.scheduler/batch-min-member: '" + members + "'");
     }
 
-    Work on(String node) {
+    public Work on(String node) {
       return spec("nodeSelector: {kubernetes.io/hostname: " + node + "}");
     }
 
-    Work preferring(String... nodes) {
+    public Work preferring(String... nodes) {
       return spec("""
           affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
             {weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: %s}]}}]}}"""
           .formatted(List.of(nodes)));
     }
 
-    Work deadline(int seconds) {
+    public Work deadline(int seconds) {
       return spec("activeDeadlineSeconds: " + seconds);
     }
 

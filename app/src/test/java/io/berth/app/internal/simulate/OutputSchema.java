@@ -13,7 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Checks the JSON of a command against the published schema. Unlike that, it refuses fields that the schema does not name. */
-final class OutputSchema {
+public final class OutputSchema {
   /** The reports by the word of the command line that asks for them. */
   private static final Map<String, String> BY_WORD = Map.of("--headroom", "headroom", "--nodes-needed", "nodesNeeded",
       "--lose-zone", "zoneLoss", "--drain", "drain", "--trace-format", "trace", "--replay", "replay",
@@ -23,11 +23,11 @@ final class OutputSchema {
 
   private OutputSchema() {}
 
-  static ObjectNode published() {
+  public static ObjectNode published() {
     return (ObjectNode) JsonMapper.shared().readTree(OutputSchema.class.getResourceAsStream("/io/berth/whatif/output.schema.json"));
   }
 
-  static Schema compile(JsonNode schema) {
+  public static Schema compile(JsonNode schema) {
     return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12).getSchema(schema);
   }
 
@@ -36,7 +36,7 @@ final class OutputSchema {
     return Stream.of(args).map(arg -> BY_WORD.get(arg.replaceFirst("=.*", ""))).filter(Objects::nonNull).findFirst().orElse("simulation");
   }
 
-  static List<String> violations(String report, String json) {
+  public static List<String> violations(String report, String json) {
     return STRICT.computeIfAbsent(report, OutputSchema::strict).validate(JsonMapper.shared().readTree(json)).stream()
         .map(Object::toString).distinct().limit(10).toList();
   }

@@ -11,17 +11,17 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 
 /** What a command line wrote, and its exit status. Each report in JSON is checked against the schema. */
-record Ran(int status, String out, String err) {
+public record Ran(int status, String out, String err) {
 
-  static Ran berth(String... args) {
+  public static Ran berth(String... args) {
     return on(InputStream.nullInputStream(), false, args);
   }
 
-  static Ran withStdin(String stdin, String... args) {
+  public static Ran withStdin(String stdin, String... args) {
     return on(new ByteArrayInputStream(stdin.getBytes(StandardCharsets.UTF_8)), false, args);
   }
 
-  static Ran on(InputStream stdin, boolean terminal, String... args) {
+  public static Ran on(InputStream stdin, boolean terminal, String... args) {
     var out = new StringWriter();
     var err = new StringWriter();
     long[] clock = {0};

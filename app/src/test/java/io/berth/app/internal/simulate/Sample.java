@@ -9,39 +9,39 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A small cluster written as YAML, on which tests run commands. */
-final class Sample {
+public final class Sample {
 
   /** A scheduler configuration with KAI's gangs. */
-  static final String GANGS = """
+  public static final String GANGS = """
       {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
        profiles: [{plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: KaiPodGroups}]}}}]}""";
 
   private final List<String> documents = new ArrayList<>();
 
-  Sample add(String yaml) {
+  public Sample add(String yaml) {
     documents.add(yaml);
     return this;
   }
 
   /** Adds a node with 4 CPUs. */
-  Sample node(String name, String zone) {
+  public Sample node(String name, String zone) {
     return node(name, zone, 4, "");
   }
 
-  Sample node(String name, String zone, int cpu, String spec) {
+  public Sample node(String name, String zone, int cpu, String spec) {
     return add("""
         {apiVersion: v1, kind: Node, metadata: {name: %s, labels: {topology.kubernetes.io/zone: %s}}, spec: {%s},
          status: {allocatable: {cpu: %d, memory: 8Gi, pods: 20}}}""".formatted(name, zone, spec, cpu));
   }
 
   /** Adds a pod with the label {@code app}, whose value is the name up to its first dash. */
-  Sample pod(String name, int cpu, String metadata, String spec) {
+  public Sample pod(String name, int cpu, String metadata, String spec) {
     return add("{apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {app: %s}, %s}, spec: %s}"
         .formatted(name, name.replaceFirst("-.*", ""), metadata, spec(cpu, spec)));
   }
 
   /** Adds a running pod of a dump. Its controller is named like its label, and is not added. */
-  Sample owned(String kind, String name, int cpu, String node) {
+  public Sample owned(String kind, String name, int cpu, String node) {
     String api = Map.of("Job", "batch/v1", "ReplicationController", "v1").getOrDefault(kind, "apps/v1");
     String owner = name.replaceFirst("-.*", "");
     String reference = "{apiVersion: %s, kind: %s, name: %s, uid: %s, controller: true}".formatted(api, kind, owner, owner);
@@ -50,20 +50,20 @@ final class Sample {
         + (kind.equals("DaemonSet") ? "}]" : ", tolerationSeconds: 300}]"));
   }
 
-  Sample workload(String kind, String name, String fields, int cpu, String spec) {
+  public Sample workload(String kind, String name, String fields, int cpu, String spec) {
     return add("""
         {apiVersion: apps/v1, kind: %s, metadata: {name: %s},
          spec: {selector: {matchLabels: {app: %s}}, template: {metadata: {labels: {app: %s}}, spec: %s}, %s}}"""
         .formatted(kind, name, name, name, spec(cpu, spec), fields));
   }
 
-  Sample budget(String app, String limit) {
+  public Sample budget(String app, String limit) {
     return add("{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: %s}, spec: {selector: {matchLabels: {app: %s}}, %s}}"
         .formatted(app, app, limit));
   }
 
   /** Adds two cards of one model on the node n1, their class, and the template {@code gpu} for claims with this {@code devices} field. */
-  Sample devices(String claimed) {
+  public Sample devices(String claimed) {
     return add("""
         {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s},
          spec: {driver: x.io, nodeName: n1, pool: {name: n1, generation: 1, resourceSliceCount: 1}, devices: [
@@ -74,12 +74,12 @@ final class Sample {
             .formatted(claimed));
   }
 
-  static String claiming() {
+  public static String claiming() {
     return "resourceClaims: [{name: c, resourceClaimTemplateName: gpu}]";
   }
 
   /** Returns the field of a pod spec with one required term over hosts. */
-  static String affinity(String type, String app, String more) {
+  public static String affinity(String type, String app, String more) {
     return """
         affinity: {%s: {requiredDuringSchedulingIgnoredDuringExecution: [
           {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: %s}}, %s}]}}""".formatted(type, app, more);
@@ -89,15 +89,15 @@ final class Sample {
     return "{containers: [{name: c, image: x, resources: {requests: {cpu: " + cpu + "}}}], " + more + "}";
   }
 
-  Ran simulate(String... options) {
+  public Ran simulate(String... options) {
     return run("simulate", options);
   }
 
-  Ran run(String command, String... options) {
+  public Ran run(String command, String... options) {
     return Ran.withStdin(toString(), Stream.concat(Stream.of(command, "-"), Stream.of(options)).toArray(String[]::new));
   }
 
-  String writeTo(Path folder) throws IOException {
+  public String writeTo(Path folder) throws IOException {
     return Files.writeString(Files.createTempFile(folder, "sample", ".yaml"), toString()).toString();
   }
 

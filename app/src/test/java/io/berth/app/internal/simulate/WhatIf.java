@@ -11,15 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Small manifests, and runs of {@code berth simulate} on them. */
-record WhatIf(Path folder) {
+public record WhatIf(Path folder) {
   private static final Pattern POD_EVENT = Pattern.compile("(\\S+)  default/(\\S+) (arrives|is gone)");
 
-  static String node(String name, int cpu) {
+  public static String node(String name, int cpu) {
     return "{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: %d}}}\n---\n".formatted(name, cpu);
   }
 
   /** Returns a workload whose pods request one CPU and run the image {@code app:1}. */
-  static String workload(String kind, String name, String spec) {
+  public static String workload(String kind, String name, String spec) {
     return """
         apiVersion: %s
         kind: %s
@@ -30,19 +30,19 @@ record WhatIf(Path folder) {
         """.formatted(kind.equals("Job") ? "batch/v1" : "apps/v1", kind, spec.isEmpty() ? "" : spec + ",").replace("NAME", name);
   }
 
-  static String budget(String name, String app, String limit) {
+  public static String budget(String name, String app, String limit) {
     return "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: %s}, spec: {%s, selector: {matchLabels: {app: %s}}}}\n---\n"
         .formatted(name, limit, app);
   }
 
   /** Returns the creations and deletions of pods in the timeline, such as {@code 30s +db-0}, without generated suffixes. */
-  static List<String> podEvents(Ran ran) {
+  public static List<String> podEvents(Ran ran) {
     return POD_EVENT.matcher(ran.out().substring(ran.out().indexOf("script: "))).results()
         .map(event -> event.group(1) + (event.group(3).equals("arrives") ? " +" : " -") + event.group(2).replaceAll("-\\w{5,}", ""))
         .toList();
   }
 
-  String file(String name, String text) {
+  public String file(String name, String text) {
     try {
       return Files.writeString(folder.resolve(name), text).toString();
     } catch (IOException e) {
@@ -50,16 +50,16 @@ record WhatIf(Path folder) {
     }
   }
 
-  Ran simulate(String cluster, String... options) {
+  public Ran simulate(String cluster, String... options) {
     return Ran.berth(Stream.concat(Stream.of("simulate", file("cluster.yaml", cluster)), Stream.of(options)).toArray(String[]::new));
   }
 
-  Ran apply(String cluster, String manifests) {
+  public Ran apply(String cluster, String manifests) {
     return simulate(cluster, "--timeline", "--apply", file("change.yaml", manifests));
   }
 
   /** Runs steps such as {@code at: 1s, drain: n1}, which must succeed. */
-  Ran script(String cluster, String... steps) {
+  public Ran script(String cluster, String... steps) {
     Ran ran = simulate(cluster, "--timeline", "--script", file("script.yaml", "- {" + String.join("}\n- {", steps) + "}\n"));
     assertThat(ran.status()).as(ran.err()).isZero();
     return ran;

@@ -1,0 +1,5 @@
+/** Plans that move pods. */
+@NullMarked
+package io.berth.app.internal.simulate.plans;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,201 @@
+package io.berth.app.internal.simulate.replacements;
+
+import static io.berth.app.internal.simulate.GpuStory.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.internal.simulate.CheckedShortcuts;
+import io.berth.app.internal.simulate.GpuOutcome;
+import io.berth.app.internal.simulate.GpuStory;
+import io.berth.app.internal.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs whose pods stop at minute 10, before their controller has replaced them. */
+@ExtendWith(CheckedShortcuts.class)
+class ReturningJobsScenarioTest {
+  private static final String CRASH = "finish: pod/older-*, exitCode: 1";
+
+  @TempDir private Path folder;
+
+  private static Work stoppingAtOnce(Work work) {
+    return work.podsAnnotated("berth.io/simulated-stop-time: 0s");
+  }
+
+  /** The team's limit covers one job, which runs on {@code n0}. Its equal waits, and {@code n1} is idle. */
+  private static GpuStory atTheLimit() {
+    return GpuStory.nodes(2).queue("lab", 0, 8, "").queue("prod", 8).step("0s", "cordon: n1")
+        .at("1s", stoppingAtOnce(job("older", "lab", 8))).step("1m", "uncordon: n1").at("2m", job("younger", "lab", 8));
+  }
+
+  /** The team has no bound, and its job fills the only node. */
+  private static GpuStory onAFullNode(Work waiting) {
+    return GpuStory.nodes(1).queue("lab", 0).queue("other", 0).at("0s", job("older", "lab", 8)).at("2m", waiting);
+  }
+
+  private GpuOutcome play(GpuStory story) throws IOException {
+    return GpuOutcome.of(story, "15m", folder);
+  }
+
+  @Test
+  void aReclaimedJobKeepsItsPartOfTheLimit() throws IOException {
+    GpuOutcome outcome = play(atTheLimit().at("10m", job("owner", "prod", 8).on("n0")));
+
+    assertThat(outcome.seconds("bound", "owner")).containsExactly(600);
+    assertThat(outcome.seconds("bound", "older")).containsExactly(1, 610);
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drain: n0", CRASH})
+  void soDoesOneThatIsDrainedOrCrashes(String loss) throws IOException {
+    GpuOutcome outcome = play(atTheLimit().step("10m", loss));
+
+    assertThat(outcome.starts("older")).containsExactly(0, 10);
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  @Test
+  void thatPartSurvivesARestart() throws IOException {
+    GpuStory story = atTheLimit().at("10m", job("owner", "prod", 8).on("n0"));
+
+    assertThat(GpuOutcome.withRestart(Duration.ofSeconds(605), story, "15m", folder).starts("younger")).isEmpty();
+  }
+
+  @Test
+  void aJobThatCrashesKeepsItsNodeFromItsTeamsYoungerJob() throws IOException {
+    GpuOutcome outcome = play(onAFullNode(job("younger", "lab", 8)).step("10m", CRASH));
+
+    assertThat(outcome.seconds("bound", "older")).containsExactly(0, 610);
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other, train", "lab, urgent"})
+  void butNotFromAnotherTeamOrAHigherPriority(String queue, String priority) throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("lab", 0).queue("other", 0).at("0s", job("older", "lab", 8)).step("10m", CRASH)
+        .at("10m2s", job("next", queue, 8).priority(priority));
+
+    assertThat(play(story).seconds("bound", "next")).containsExactly(602);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"finish: pod/older-*", "delete: job/older"})
+  void aJobThatWillNotBeReplacedKeepsNothing(String end) throws IOException {
+    assertThat(play(onAFullNode(job("younger", "lab", 8)).step("10m", end)).starts("younger")).containsExactly(10);
+  }
+
+  @Test
+  void aJobInACrashLoopKeepsItsNodeOnlyWithinItsAllowance() throws IOException {
+    GpuStory story = onAFullNode(job("younger", "lab", 8));
+    int second = 600;
+    for (int backoff : new int[] {10, 20, 40, 80, 160, 320, 600, 600, 600}) {
+      story.step(second + "s", CRASH);
+      second += backoff + 1;
+    }
+
+    assertThat(GpuOutcome.of(story, "60m", folder).starts("younger")).singleElement().satisfies(at -> assertThat(at).isBetween(40, 50));
+  }
+
+  @Test
+  void aYoungerJobDoesNotWinTheLoanForWhichADrainedJobIsAboutToAsk() throws IOException {
+    GpuStory story = GpuStory.nodes(3).queue("lab", 0).queue("other", 0).at("0s", stoppingAtOnce(job("older", "lab", 4).preferring("n0")))
+        .at("5m", job("filler", "other", 4).pods(5)).step("10m", "drain: n0").at("10m1s", job("younger", "lab", 4));
+
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.seconds("bound", "older")).hasSize(2);
+    assertThat(outcome.seconds("bound", "younger")).allMatch(start -> start >= outcome.seconds("bound", "older").get(1));
+  }
+
+  /** A gang of a short Job and two workers, which stop at once. */
+  private static GpuStory gangOfTwoJobs() {
+    return GpuStory.nodes(1).queue("lab", 0).queue("prod", 8)
+        .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: run}, spec: {queue: lab, minMember: 3}}")
+        .at("0s", job("fetch", "lab", 1).runs("1m").inPodGroup("run"), stoppingAtOnce(job("older", "lab", 2).pods(2)).inPodGroup("run"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"uncordon: n0", "delete: job/fetch"})
+  void aGangStartsAgainAfterAReclaimAlthoughOneOfItsJobsHasSucceeded(String meanwhile) throws IOException {
+    GpuStory story = gangOfTwoJobs().step("5m", meanwhile).at("10m", job("owner", "prod", 8).runs("2m"));
+
+    assertThat(play(story).starts("older")).containsExactly(0, 0, 12, 12);
+  }
+
+  @Test
+  void aNewSchedulerTakesThatFromTheJobsIfTheirPodsAreGone() throws IOException {
+    GpuStory story = gangOfTwoJobs().step("5m", "delete: pod/fetch-*").at("10m", job("owner", "prod", 8).runs("2m"));
+
+    assertThat(GpuOutcome.withRestart(Duration.ofMinutes(11), story, "15m", folder).starts("older")).containsExactly(0, 0, 12, 12);
+  }
+
+  @Test
+  void theNextJobOfThatPodGroupStillNeedsItsWholeMinimum() throws IOException {
+    GpuStory story = gangOfTwoJobs().at("4m", job("next", "lab", 8).pods(2).inPodGroup("run")).step("4m10s", "delete: pod/next-*")
+        .step("5m", "finish: pod/older-*");
+
+    assertThat(play(story).starts("next")).isEmpty();
+  }
+
+  /** A borrower runs on {@code n2}. The owner starts on {@code n0}, which is drained, and {@code n1} is closed unless the owner needs it. */
+  private static GpuStory drainedBesideABorrower(Work owner, String atFirst) {
+    return GpuStory.nodes(3).queue("prod", 16).queue("lab", 0).step("0s", atFirst).at("0s", job("guest", "lab", 8).on("n2"))
+        .at("1s", stoppingAtOnce(owner)).step("10m", "drain: n0");
+  }
+
+  @Test
+  void aBrokenGangDoesNotWaitForItsDrainedNode() throws IOException {
+    GpuStory story = drainedBesideABorrower(job("owner", "prod", 8).gang(2), "uncordon: n1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(10);
+  }
+
+  @Test
+  void aBrokenGangWaitsForANodeThatIsOnlyCordoned() throws IOException {
+    GpuStory story = GpuStory.nodes(3).queue("prod", 16).queue("lab", 0).at("0s", job("guest", "lab", 8).on("n2"))
+        .at("1s", job("owner", "prod", 8).gang(2)).step("10m", "cordon: n0").step("10m", "cordon: n1")
+        .step("10m1s", "finish: pod/owner-0-*, exitCode: 1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(12);
+  }
+
+  @Test
+  void aDrainedJobEvictsNobodyIfTheUpgradeReopensAnotherNodeSoon() throws IOException {
+    GpuOutcome outcome = play(drainedBesideABorrower(job("owner", "prod", 8), "cordon: n1").step("10m45s", "uncordon: n1"));
+
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+    assertThat(outcome.seconds("bound", "owner")).containsExactly(1, 645);
+  }
+
+  @Test
+  void otherwiseItReclaimsTwoMinutesAfterTheDrain() throws IOException {
+    GpuStory story = drainedBesideABorrower(job("owner", "prod", 8), "cordon: n1");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(12);
+  }
+
+  private static String rayPod(String name, String role) {
+    return """
+        {apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {ray.io/node-type: %s, ray.io/cluster: r, kai.scheduler/queue: lab},
+          ownerReferences: [{apiVersion: ray.io/v1, kind: RayCluster, name: r, uid: r, controller: true}]},
+         spec: {schedulerName: berth, priorityClassName: train,
+          containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 1}}}]}}""".formatted(name, role);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2m, worker, 720", "5m, head, 631"})
+  void aJobWaitsAtMostTwoMinutesForAWorkerToGoInsteadOfItsLeader(String minimum, String victim, int second) throws IOException {
+    GpuStory story = new GpuStory().node(2, "").queue("lab", 0, -1, "reclaimMinRuntime: " + minimum).queue("prod", 2)
+        .step("0s", "create: " + rayPod("head-0", "head")).step("10m", "create: " + rayPod("worker-0", "worker"))
+        .at("10m30s", job("owner", "prod", 1));
+
+    assertThat(play(story).seconds("preempted", victim)).containsExactly(second);
+  }
+}

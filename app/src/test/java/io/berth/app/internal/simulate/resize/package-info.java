@@ -1,0 +1,5 @@
+/** Resizes of running pods. */
+@NullMarked
+package io.berth.app.internal.simulate.resize;
+
+import org.jspecify.annotations.NullMarked;
