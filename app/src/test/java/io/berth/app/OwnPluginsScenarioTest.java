@@ -28,9 +28,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("custom")
 final class OwnPluginsScenarioTest {
   private static final String CONFIGURED = "simulate cluster.yaml --config config.yaml";
 

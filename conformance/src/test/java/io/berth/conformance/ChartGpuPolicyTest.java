@@ -13,11 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart's policy sends a pod to Berth for exactly the extended resources that queues charge as GPUs. */
+@Tag("queues")
+@Tag("devices")
 final class ChartGpuPolicyTest {
   /** Returns a variable of the policy, which is a sum of CEL strings. */
   private static Pattern patternOfPolicy(String name) throws IOException {

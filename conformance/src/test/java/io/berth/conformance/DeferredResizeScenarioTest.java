@@ -25,10 +25,12 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("resize")
 final class DeferredResizeScenarioTest {
   private static final Duration A_WHILE = Duration.ofSeconds(60);
   private static final String NO_CPU = "0/1 nodes are available: 1 Insufficient cpu. preemption: ";

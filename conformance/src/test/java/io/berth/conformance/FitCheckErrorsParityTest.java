@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A fit check throws the error with which upstream's allocator ends a whole cycle, and gives no count. */
+@Tag("devices")
+@Tag("questions")
 final class FitCheckErrorsParityTest {
   @ParameterizedTest
   @ValueSource(strings = {"exact-count-sum-exceeds-claim-limit", "too-many-devices-single-request", "too-many-devices-total",

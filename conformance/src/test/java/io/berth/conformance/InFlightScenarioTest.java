@@ -13,9 +13,11 @@ import io.berth.testkit.NodeFixture;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens in the cluster while a pod's attempt is under way must not be lost, nor put the pod into two places. */
+@Tag("engine")
 class InFlightScenarioTest {
 
   private @Nullable HeldPostFilter postFilter;

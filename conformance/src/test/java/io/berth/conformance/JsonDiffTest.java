@@ -3,9 +3,11 @@ package io.berth.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("checks")
 class JsonDiffTest {
 
   private static final JsonMapper MAPPER = new JsonMapper();

@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order in which the complete scheduler calls NominationExtensions and VictimExtensions. */
+@Tag("preemption")
 class NominationStepsScenarioTest {
 
   private final List<String> calls = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * elsewhere, who waited because of what it was is tried again.
  */
 @ExtendWith(ScenarioExtension.class)
+@Tag("engine")
 class NotAsAssumedScenarioTest {
   private static final Duration SECONDS = Duration.ofSeconds(3);
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The first character chooses the parser. A part between two backquotes is repeated up to the largest size of an annotation, which turns a
  * quadratic cost into a time-out.
  */
+@Tag("input")
 public class ParserFuzzTest {
   private static final int STRETCHED = 256 << 10;
 

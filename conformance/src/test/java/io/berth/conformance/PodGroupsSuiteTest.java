@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Checks that the suite's exceptions do not excuse wrong decisions. */
+@Tag("gangs")
 class PodGroupsSuiteTest {
   @Test
   void failsAGreedyMissWhoseAssignmentIsNotListed() throws IOException {

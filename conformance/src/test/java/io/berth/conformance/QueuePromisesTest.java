@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Small clusters with real workloads, judged by which jobs start and which are evicted. Each {@code cluster.yaml} tells its story. */
+@Tag("queues")
 final class QueuePromisesTest {
   private static final String STORIES = "src/test/resources/promises/";
   private static final String GPU_CLUSTER = "../examples/config/gpu-cluster.yaml";

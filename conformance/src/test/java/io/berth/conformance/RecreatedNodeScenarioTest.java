@@ -9,9 +9,11 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is deleted and made again under its name is another node. */
+@Tag("engine")
 class RecreatedNodeScenarioTest {
 
   /**

@@ -47,9 +47,11 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The volume plugins with the engine and the simulated controllers, mostly on cases that were reported against kube-scheduler. */
+@Tag("plugins")
 class VolumeScenarioTest {
   private static final String DRIVER = "disk.example.com";
   private static final String HOST = "kubernetes.io/hostname";

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("preemption")
 final class PreemptionRulePortsTest {
   private static final Snapshot NOTHING =
       new Snapshot() {

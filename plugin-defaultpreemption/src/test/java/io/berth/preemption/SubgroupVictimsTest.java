@@ -10,9 +10,11 @@ import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.testkit.PodFixture;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gang that needs two of its three replicas, and two pods in each. Only pods of the last replica run on {@code n1}. */
+@Tag("gangs")
 class SubgroupVictimsTest {
   /** {@link CpuFit} lets no pod onto this node. */
   private static final String FAR = "never";

@@ -24,9 +24,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What preemption for devices decides and remembers. Source: KEP-5690. */
+@Tag("preemption")
 class ClaimPreemptionTest {
   private final PluginBench bench = PluginBench.withPreemption();
   private final PodInfo preemptor = pending(PluginBench.pod("high", "wanted").priority(100));

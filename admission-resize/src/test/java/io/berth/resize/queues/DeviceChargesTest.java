@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The GPUs that a queue is charged for DRA claims. The numbers are the examples of the reference for queues. */
+@Tag("devices")
 class DeviceChargesTest {
   private static final EffectiveRequests RULE = EffectiveRequests.perContainer();
 

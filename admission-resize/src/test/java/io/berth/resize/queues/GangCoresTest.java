@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The core of a semi-preemptible gang whose status names none. */
+@Tag("gangs")
 final class GangCoresTest {
   private static final EffectiveRequests RULE = EffectiveRequests.perContainer();
 

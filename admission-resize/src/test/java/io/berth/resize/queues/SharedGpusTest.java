@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.model.NodeInfo;
 import io.berth.testkit.PodFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** KAI's fractions of GPUs on a node with two GPUs. */
+@Tag("devices")
 class SharedGpusTest {
   private static PodFixture fraction(String name, String share) {
     return pod(name).annotation("gpu-fraction", share);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each of the {@link Callbacks} throws, and returns {@code null}, in a story with queues, gangs, devices, plans and a restart. */
 @Tag("slow")
+@Tag("queues")
 final class BrokenCallbacksTest {
   /** These describe the plugin, and have no pod at hand. */
   private static final String WHILE_BUILDING = "Plugin\\..*|PluginFactory\\..*|.*\\.(eventsToRegister|preFilterExtensions"

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pod fits, and a plugin takes it back after each placement. Backfill must not retry it at once, although it has waited for long. */
+@Tag("queues")
 final class RefusedBindingsScenarioTest {
   private final AtomicInteger attempts = new AtomicInteger();
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The advice for a job that a custom plugin rejects follows the code of the plugin's status. */
+@Tag("waiting")
 final class AdviceScenarioTest {
   private record Zones(Status answer, boolean inPreFilter) implements PreFilterPlugin, FilterPlugin {
     @Override

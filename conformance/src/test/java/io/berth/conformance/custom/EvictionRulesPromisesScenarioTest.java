@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The promises of {@code PreemptionExtensions}, of the rules that it returns, and of {@code RoomListener}. */
 @Tag("slow")
+@Tag("preemption")
 final class EvictionRulesPromisesScenarioTest {
   private static class Rules extends Probe implements PreemptionExtensions {
     Rules(Handle handle) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A user's rule that depends on the time, with each remedy. */
 @Tag("slow")
+@Tag("preemption")
 final class ExpiringRulesScenarioTest {
   private static final String REASON = "a checkpoint is being written";
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The promises of {@code NominationExtensions}, and those of {@code VictimExtensions} about evictions. */
 @Tag("slow")
+@Tag("preemption")
 final class NominationPromisesScenarioTest {
   private final List<String> calls = new ArrayList<>();
 

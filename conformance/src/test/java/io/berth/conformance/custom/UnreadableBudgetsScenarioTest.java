@@ -22,10 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node is full of a pod that an urgent one could evict, and the scheduler may not read disruption budgets. */
+@Tag("preemption")
 final class UnreadableBudgetsScenarioTest {
   /** Plans require the kind, so their profile holds all its pods until the first list. */
   private static final String CAUSE = "(?s).*(PodDisruptionBudgets cannot be read|poddisruptionbudgets.policy/v1 is forbidden).*";

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices are held with and without claim nomination. */
+@Tag("queues")
 class BackfillDevicesScenarioTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
 

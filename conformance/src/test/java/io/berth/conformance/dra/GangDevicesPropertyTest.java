@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded gangs with alternatives, partitions, shares and constraints, in all formats, judged against an exhaustive search. */
+@Tag("gangs")
 class GangDevicesPropertyTest {
   private static final int FIRST = Integer.getInteger("gangs.first", 0);
   /** The number of gangs that fit as the nodes are. The seeds between them have gangs that must evict, or that can never start. */

@@ -36,6 +36,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gangs whose members get their devices together, in each format and with queues. */
+@Tag("queues")
+@Tag("gangs")
 class GangFormatsWithDevicesScenarioTest {
   private static Scenario nodeWith(GangFormat format, List<Part> devices) {
     return format.cluster(node("n")).with(DeviceModel.slices("n", devices))

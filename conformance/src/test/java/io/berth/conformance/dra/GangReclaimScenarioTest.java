@@ -31,9 +31,12 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reclaims for gangs whose members have claims. */
+@Tag("queues")
+@Tag("gangs")
 class GangReclaimScenarioTest {
   private static Scenario cluster(NodeFixture... nodes) {
     return GpuCluster.withNodes(nodes)

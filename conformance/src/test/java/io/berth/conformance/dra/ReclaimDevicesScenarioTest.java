@@ -17,9 +17,11 @@ import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reclaim between queues whose pods have claims. */
+@Tag("queues")
 final class ReclaimDevicesScenarioTest {
   private static Scenario oneNodeWithQueues() {
     return Scenario.withNodes(node("n").cpu("4")).strict().with(deviceClass("gpu"))

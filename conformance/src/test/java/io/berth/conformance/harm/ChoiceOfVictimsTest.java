@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gangs, devices of several nodes and plans: the winner starts in time, and costs only the pods that it must. */
+@Tag("gangs")
 final class ChoiceOfVictimsTest {
   private static final Map<String, String> PROFILES =
       Map.of("default", "--seed=1", "volcano", Story.VOLCANO, "queues", Story.DEFAULT_WITH_QUEUES, "plans", Story.PLANS);

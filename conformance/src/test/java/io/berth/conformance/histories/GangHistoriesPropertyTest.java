@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** A few histories with gangs; {@code conformance/histories --with groups} runs any number. */
 @Tag("slow")
+@Tag("gangs")
 final class GangHistoriesPropertyTest {
   @Test
   void everyRuleHoldsWhileGangsArePlacedAndWait() {

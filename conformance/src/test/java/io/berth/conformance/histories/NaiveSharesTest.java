@@ -12,9 +12,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pods of an unreachable node. Three queues have a quota of four CPUs each, and {@code stalled} runs a pod of four on that node. */
+@Tag("queues")
 final class NaiveSharesTest {
   private static PodFixture job(String name, String queue, int cpus) {
     return pod(name).label(QueueReader.QUEUE, queue).cpu(String.valueOf(cpus));

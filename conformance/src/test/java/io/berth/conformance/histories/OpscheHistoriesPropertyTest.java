@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with plans; {@code conformance/histories --with opsche} runs any number. */
+@Tag("plans")
 final class OpscheHistoriesPropertyTest {
   private static HistoryRun.Result run(long seed) {
     return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("opsche"))));

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A few histories with queues; {@code conformance/histories --with queues} runs any number. */
 @Tag("slow")
+@Tag("queues")
 final class QueueHistoriesPropertyTest {
   @ParameterizedTest
   @ValueSource(strings = {"queues", "preemption,queues", "queues,quotas"})

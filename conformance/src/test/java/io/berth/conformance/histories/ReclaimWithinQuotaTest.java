@@ -12,9 +12,11 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rule "within quota", on a request that no search has made. Queue {@code a} runs two CPUs, and a pod of four more waits in it. */
+@Tag("queues")
 final class ReclaimWithinQuotaTest {
   private static Scenario evicting(EvictionCause cause, int milliCpuQuota, int parentsQuota) {
     return evicting(cause, KaiQueue.of("a", "top").withQuota("cpu", milliCpuQuota), parentsQuota);

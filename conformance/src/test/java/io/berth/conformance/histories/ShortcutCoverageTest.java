@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** A comparison of the checking mode finds nothing unless it runs. So histories are played until they have reached each one. */
 @Tag("slow")
+@Tag("queues")
 final class ShortcutCoverageTest {
   private static final List<String> THEMES =
       List.of("backfill,queues,sharing", "backfill,queues,sharing,groups,workloads,preemption,quotas");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with volumes; {@code conformance/histories --with volumes} runs any number. */
+@Tag("plugins")
 final class VolumeHistoriesPropertyTest {
   @Tag("slow")
   @Test

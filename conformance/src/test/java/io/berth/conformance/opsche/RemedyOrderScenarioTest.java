@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With queues, a plan comes after reclaim and preemption, and is tried again when a protection ends. */
+@Tag("queues")
 class RemedyOrderScenarioTest {
   private static Scenario cluster(Mode mode, NodeFixture... nodes) {
     return cluster(PaperSettings.args().mode(mode).build(), nodes);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugins and gates that a profile gets with those that it names. */
+@Tag("queues")
 class BroughtPluginsTest {
   private static final List<String> GPU_CLUSTER =
       List.of("QueueCapacity", "FairShare", "KaiPodGroups", "Backfill", "StaleGangEviction", "GpuPacking", "GpuCluster");

@@ -26,8 +26,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("questions")
 final class FitCheckOnInformersTest {
   private static final FitQuestion ROOM = FitQuestion.ofHeadroom("default", new PodTemplateSpec(null, pod("web").cpu("1").obj().getSpec()));
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Preemption for gangs, and gangs as victims, in Kubernetes' format. */
+@Tag("gangs")
 class GangPreemptionScenarioTest {
   private static final Duration GONE = Duration.ofMinutes(1);
 

@@ -32,6 +32,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Claim nomination, Holding capacity for the preemptor.
  */
 @ExtendWith(ScenarioExtension.class)
+@Tag("preemption")
 class ClaimNominationScenarioTest {
   private static final String GPU = "example.com/gpu";
 

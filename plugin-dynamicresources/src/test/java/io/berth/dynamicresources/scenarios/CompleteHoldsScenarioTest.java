@@ -28,11 +28,13 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** All that a winner counts on is held for it, or no pod is evicted. */
+@Tag("preemption")
 final class CompleteHoldsScenarioTest {
   private final List<String> refusals = new ArrayList<>();
 

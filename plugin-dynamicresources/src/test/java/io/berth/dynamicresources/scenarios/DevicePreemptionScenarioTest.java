@@ -22,6 +22,7 @@ import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Preemption for devices from the decision (t0) over the end of the victims (t1), the end of their reservation (t2) and of their allocation
  * (t3) to the preemptor's own reservation (t4). Source: KEP-5690.
  */
+@Tag("preemption")
 class DevicePreemptionScenarioTest {
   @Test
   void aDeviceIsTakenFromAVictimAndReachesThePreemptor() {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gangs with claims. */
+@Tag("gangs")
 class GangDevicesScenarioTest {
   /** Returns nodes {@code n0}, {@code n1} and so on with one device each. */
   private static Scenario cluster(int nodes) {

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * anything. Source: KEP-5690, Preemption settling for DRA.
  */
 @ExtendWith(ScenarioExtension.class)
+@Tag("preemption")
 class PreemptionTimelineScenarioTest {
   private static final Duration SLOWNESS = Duration.ofSeconds(50);
   private static final Duration LONG = Duration.ofMinutes(12);

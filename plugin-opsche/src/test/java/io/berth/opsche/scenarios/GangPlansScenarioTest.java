@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans that make room for gangs, and that leave running gangs whole. */
+@Tag("gangs")
 class GangPlansScenarioTest {
   private final PlanWorld world = new PlanWorld();
 

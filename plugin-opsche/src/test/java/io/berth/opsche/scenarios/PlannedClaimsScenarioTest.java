@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pod needs both devices of n1, so the pod that has one of them must move to n2. */
+@Tag("devices")
 class PlannedClaimsScenarioTest {
   private final PlanWorld w = new PlanWorld();
   private ResourceClaimController controller;

@@ -17,9 +17,11 @@ import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The barrier before Bind. Four nodes have one CPU each, and the gang needs three of them. */
+@Tag("gangs")
 class GangBarrierScenarioTest {
   private final CompletableFuture<Status> slowPreBind = new CompletableFuture<>();
 

@@ -8,9 +8,11 @@ import static io.berth.scheduler.GangCluster.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The members that wait before any search, because their group is missing, invalid or incomplete. */
+@Tag("gangs")
 class GangQuorumScenarioTest {
   private final GangCluster cluster = new GangCluster().nodesWithCpus(4);
 

@@ -16,9 +16,11 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search for the nodes of a gang, with one Filter plugin for CPUs. */
+@Tag("gangs")
 class GangSearchScenarioTest {
   private final GangCluster cluster = new GangCluster();
 

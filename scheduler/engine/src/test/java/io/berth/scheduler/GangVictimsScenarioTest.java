@@ -19,9 +19,11 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.testkit.PodFixture;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules that the engine gives to every search for victims among the members of Kubernetes' pod groups. */
+@Tag("gangs")
 class GangVictimsScenarioTest {
   private final GangCluster cluster = new GangCluster().rack("a", 3);
   private final RoomService room = cluster.harness.scheduler().room();

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A profile can take a plugin out of PodGroupPostFilter, and leave it its PostFilter for other pods. */
+@Tag("gangs")
 class GroupPostFilterScenarioTest {
   private static final String NAME = "Helper";
 

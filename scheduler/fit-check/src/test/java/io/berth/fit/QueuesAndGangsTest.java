@@ -36,6 +36,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("queues")
+@Tag("gangs")
 final class QueuesAndGangsTest {
   private static PodFixture member(String name, String cpu) {
     return newPod(name, cpu).annotation(KaiPodGroup.ANNOTATION, "job");

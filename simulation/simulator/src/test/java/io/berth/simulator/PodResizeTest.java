@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("resize")
 class PodResizeTest {
   private final VirtualTime time = VirtualTime.create();
   private final InMemoryCluster cluster = InMemoryCluster.on(time);

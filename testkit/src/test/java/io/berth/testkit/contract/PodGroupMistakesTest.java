@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kits for pod groups pass a correct plugin, and fail the same plugin with one mistake, naming the remedy. */
+@Tag("gangs")
 final class PodGroupMistakesTest {
   enum Mistake {
     NONE,

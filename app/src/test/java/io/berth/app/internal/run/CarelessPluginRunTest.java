@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code berth run} as a process of its own, with a plugin that makes each mistake: the log and the endpoint say so. */
+@Tag("custom")
 final class CarelessPluginRunTest {
   private final List<String> log = new ArrayList<>();
 

@@ -4,8 +4,10 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.testkit.RecordingMetrics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("preemption")
 class EvictionReportTest {
   @Test
   void evictionsWithoutARequestAreCountedByCause() {

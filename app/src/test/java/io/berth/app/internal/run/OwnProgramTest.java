@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program with a plugin of its own, against a mock API server. */
+@Tag("custom")
 final class OwnProgramTest {
   @TempDir private Path folder;
 

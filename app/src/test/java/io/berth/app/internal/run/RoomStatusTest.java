@@ -7,8 +7,10 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.testkit.FakeHandle;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("preemption")
 class RoomStatusTest {
   private final RoomStatus status = new RoomStatus(new FakeHandle().room());
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records what the scheduler of {@code berth run} exports while jobs and queues are in trouble, each minute of virtual time. */
+@Tag("queues")
 final class SchedulingAlertsTest {
   private static final String GPU = "nvidia.com/gpu";
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * as many as are wanted.
  */
 @Tag("slow")
+@Tag("preemption")
 class NominationHistoriesPropertyTest {
   private static final int COUNT = 3;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("devices")
 class DeviceManifestsTest {
 
   private static final String AT = "in.yaml:1: document 1: ";

@@ -11,8 +11,10 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gangs")
 final class GangsTest {
   @Test
   void theStandingOfAPodDependsOnTheNodeThatItNames() {

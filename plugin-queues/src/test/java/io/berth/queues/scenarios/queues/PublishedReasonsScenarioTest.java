@@ -24,11 +24,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When the conditions and events of waiting pods are written, and what the owner of a victim is told. */
+@Tag("waiting")
 class PublishedReasonsScenarioTest {
   private final List<String> versions = new ArrayList<>();
 

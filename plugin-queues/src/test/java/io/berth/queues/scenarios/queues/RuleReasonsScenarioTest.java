@@ -22,9 +22,11 @@ import io.berth.testkit.PodFixture;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pods that a limit blocks, and whose victims a user's rule protects. */
+@Tag("waiting")
 class RuleReasonsScenarioTest {
   private static final String REASON = "a checkpoint is being written";
   private static final VictimEligibility FOR_EVER = (preemptor, victim, node) -> notEligible(REASON);

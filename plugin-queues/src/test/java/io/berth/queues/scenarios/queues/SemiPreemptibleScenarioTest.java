@@ -13,11 +13,13 @@ import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A semi-preemptible gang of queue {@code b} that needs two pods, and whose status names no core. */
+@Tag("gangs")
 final class SemiPreemptibleScenarioTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gangs that have their nodes and cannot start. The queue {@code a} has a quota for all GPUs, and {@code b} has none. */
+@Tag("gangs")
 class StalledGangsScenarioTest {
   private static final String BACK_OFF = "ImagePullBackOff";
   private static final String RUNNING = "";

@@ -8,9 +8,11 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A scheduler evaluates a deferred resize once for each generation of the pod. */
+@Tag("resize")
 class ResizeEvaluationTest {
   private static final Instant NOW = Instant.parse("2026-01-01T10:00:00Z");
   private static final PodCondition DEFERRED =

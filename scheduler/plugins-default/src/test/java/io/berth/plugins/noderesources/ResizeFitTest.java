@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("resize")
 final class ResizeFitTest {
   private static final Map<String, Quantity> FOUR_CPUS = Map.of("cpu", new Quantity("4"));
 

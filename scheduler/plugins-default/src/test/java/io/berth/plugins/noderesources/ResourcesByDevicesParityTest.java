@@ -23,12 +23,14 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Extended resources for which a device class stands. Source: plugins/noderesources/fit_test.go, resource_allocation_test.go and
  * balanced_allocation_test.go, v1.38.0-rc.0.
  */
+@Tag("devices")
 class ResourcesByDevicesParityTest {
   private static final String BACKED = "extended.resource.dra.io/something";
   private static final String IMPLICIT = "deviceclass.resource.kubernetes.io/device-class-name";

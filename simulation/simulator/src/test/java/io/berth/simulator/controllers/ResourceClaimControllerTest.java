@@ -26,8 +26,10 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("devices")
 class ResourceClaimControllerTest {
   private final VirtualTime time = VirtualTime.create();
   private final List<WriteInterceptor> faults = new ArrayList<>();

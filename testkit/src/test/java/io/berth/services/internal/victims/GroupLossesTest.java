@@ -13,9 +13,11 @@ import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gang that needs two of its three replicas, each of two pods. */
+@Tag("gangs")
 class GroupLossesTest {
   private static final List<String> REPLICAS = List.of("a", "b", "c");
 

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Jobs of queue {@code a} to which one node offers alternatives of several sizes, although the queue can afford only some. */
 @NullMarked
+@Tag("queues")
 class AffordableAlternativesScenarioTest {
   private static final String FAST = "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].fast\"}}]";
   private static final String SLOW = FAST.replace("device.", "!device.");

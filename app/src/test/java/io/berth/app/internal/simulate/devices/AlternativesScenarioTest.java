@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reclaims, preemptions and turns of a job whose members each claim two GPUs of {@code n0}, or else four of {@code n1}. */
 @NullMarked
+@Tag("queues")
 class AlternativesScenarioTest {
   @TempDir private Path folder;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NullMarked
 @Tag("slow")
+@Tag("queues")
 class AlternativesSweepTest {
   private static final int NEVER = 1000;
 

@@ -9,6 +9,7 @@ import io.berth.app.internal.simulate.GpuStory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reclaims beside claims that get fewer GPUs than they were expected to. */
 @NullMarked
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class CountedDevicesScenarioTest {
   @TempDir private Path folder;
 

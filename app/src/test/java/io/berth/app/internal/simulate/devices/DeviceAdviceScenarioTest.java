@@ -4,11 +4,14 @@ import static io.berth.app.internal.simulate.GpuInput.DRIVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.internal.simulate.GpuInput;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reasons that a pod gets when it finds no devices. */
+@Tag("queues")
+@Tag("waiting")
 final class DeviceAdviceScenarioTest {
   private static GpuInput oneGpu() {
     return new GpuInput().deviceClass(DRIVER, "").deviceNode("n0", DRIVER, 1, "")

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A search for devices that times out, beside each way to evict. The pod {@code a-me} needs 28 devices, and its claim cannot be pruned,
  * because the selector of its last alternative would fail. So a node with 27 free devices times out, and one with 5 is ruled out.
  */
+@Tag("queues")
 final class DeviceTimeoutScenarioTest {
   private static final int HARD = 27;
   private static final int EASY = 5;

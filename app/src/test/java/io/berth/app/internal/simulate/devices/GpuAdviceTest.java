@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Warnings and advice about GPUs are true: following the advice helps, and a correct cluster gets no warning. */
+@Tag("queues")
 class GpuAdviceTest {
   private static final String KAI = "../examples/config/kai.yaml";
 

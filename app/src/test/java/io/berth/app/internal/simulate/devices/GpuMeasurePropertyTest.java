@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The same physical GPUs count the same, however they are published. The test knows only how many GPUs each node has. */
 @Tag("slow")
+@Tag("queues")
 final class GpuMeasurePropertyTest {
   private static final String DRIVER = "gpu.nvidia.com";
   private static final String RESOURCE = "nvidia.com/gpu";

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The charges of queues for GPUs, in the forms in which drivers publish them, and plans within node pools. */
+@Tag("queues")
 final class GpuMeasureScenarioTest {
   private static final String ONE_SLICE = "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].slices == 1\"}}]";
 

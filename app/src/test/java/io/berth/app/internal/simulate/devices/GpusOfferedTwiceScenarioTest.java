@@ -7,6 +7,7 @@ import io.berth.app.internal.simulate.GpuInput.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes whose two GPUs are offered by a device plugin and by the DRA driver of the same vendor. */
+@Tag("queues")
 final class GpusOfferedTwiceScenarioTest {
   private static final String ONE = "example.com/gpu: 1";
   private static final String PACKING = "--config=../examples/config/gpu-packing.yaml";

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which devices are held for whom, and who was evicted for whom: in each form that a run is told in. */
+@Tag("preemption")
 class HeldDevicesScenarioTest {
 
   private static final String SAMPLE = "../examples/manifests/gpu-preemption";

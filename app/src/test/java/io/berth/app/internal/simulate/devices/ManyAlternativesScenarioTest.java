@@ -11,6 +11,7 @@ import io.berth.app.internal.simulate.GpuStory;
 import io.berth.app.internal.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several pods of one workload, each with alternatives of different sizes. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class ManyAlternativesScenarioTest {
   @TempDir private Path folder;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The argument {@code keepServersTogether}. In each story, four replicas run on {@code n0}, and a pod {@code new} arrives at 3h. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class ServersTogetherScenarioTest {
   private static final String SPREAD = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname,"
       + " whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: old}}}]";

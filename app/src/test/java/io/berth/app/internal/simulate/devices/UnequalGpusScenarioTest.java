@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs whose pods each claim 20Gi. That costs a quarter of a GPU with 80Gi, and half of one with 40Gi. */
 @NullMarked
+@Tag("queues")
 class UnequalGpusScenarioTest {
   @TempDir private Path folder;
 

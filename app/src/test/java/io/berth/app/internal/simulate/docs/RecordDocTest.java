@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console blocks of the guide are run one after the other, and must say what the guide says; dots stand for more. */
+@Tag("recordings")
 class RecordDocTest {
 
   private static final Path ROOT = Path.of("..");

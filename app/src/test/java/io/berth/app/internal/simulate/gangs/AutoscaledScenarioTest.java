@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that can grow, as {@code gpu-autoscaled.yaml} declares it. */
+@Tag("queues")
 class AutoscaledScenarioTest {
   private static final String ARGUMENT = "nodeProvisionTime: 3m";
 

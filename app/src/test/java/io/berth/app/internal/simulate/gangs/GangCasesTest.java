@@ -21,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Gangs as users and operators declare them, in {@code berth simulate}, on the inputs in {@code cases/gangs}. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("queues")
 class GangCasesTest {
   private static final Path CASES = Cases.folder("gangs");
 

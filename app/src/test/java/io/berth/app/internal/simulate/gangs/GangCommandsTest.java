@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Gangs through the commands. */
+@Tag("queues")
 final class GangCommandsTest {
   private static final String GANGS = "../examples/config/gangs.yaml";
   private static final String GATES = "--feature-gates=GenericWorkload=true,TopologyAwareWorkloadScheduling=true,CompositePodGroup=true";

@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Gangs together with their controllers in {@code berth simulate}, on the inputs in {@code cases/gang-jobs}. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("queues")
 class GangJobCasesTest {
   private static final String FOLDER = "gang-jobs";
   private static final String RECOMMENDED = "../examples/config/gpu-cluster.yaml";

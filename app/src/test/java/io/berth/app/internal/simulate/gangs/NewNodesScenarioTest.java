@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pool grows from zero for {@code gang}. Its nodes register at minute 2, and {@code a} starts at minute 4. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class NewNodesScenarioTest {
 
   @TempDir private Path folder;

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gang requires one rack. The first rack is the fullest, and only the last, of the nodes {@code n0} and {@code n1}, is new. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class RackPreferencesScenarioTest {
   private static final String TAINTED = "taints: [{key: old, effect: PreferNoSchedule}]";
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Questions about a dump without its environment values and arguments. The objects are those of a real API server. */
+@Tag("recordings")
 final class OmittedValuesScenarioTest {
   private static final String ASSUMPTION = "so they are taken as unchanged";
 

@@ -7,11 +7,13 @@ import io.berth.app.internal.simulate.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two replicas have half a node each, and a pod of another namespace needs a whole node from minute 2 on. */
+@Tag("queues")
 class PlansAndReplacementsScenarioTest {
   private static final String SCRATCH = """
       volumes: [{name: scratch, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], storageClassName: fast,

@@ -21,6 +21,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Preemption, reclaim and plans together in {@code berth simulate}, on the inputs in {@code cases/evictions}. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("queues")
+@Tag("plans")
 class EvictionCasesTest {
   private static final Path CASES = Cases.folder("evictions");
 

@@ -7,12 +7,14 @@ import io.berth.app.internal.simulate.GpuOutcome;
 import io.berth.app.internal.simulate.GpuStory;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job preempts on a node from which a reclaim is still evicting a borrower. */
+@Tag("queues")
 class PreemptionBesideWinnerScenarioTest {
   @TempDir private Path folder;
 

@@ -11,6 +11,7 @@ import io.berth.app.internal.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The room for which the job {@code urgent} preempts {@code minor} at second 1200. A pod usually stops in 30 seconds. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("queues")
 class PreemptorsRoomScenarioTest {
   private static final String NEW_VERSION = "subdomain: v2";
 

@@ -8,12 +8,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pods that share a volume or a ResourceClaim with a victim, or with a pod on a lost node. */
+@Tag("queues")
+@Tag("devices")
 final class SharedClaimsScenarioTest {
   private static final String VOLUME = "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]";
   private static final String CLAIM = "resourceClaims: [{name: r, resourceClaimName: shared}]";

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulations of a pod that may evict another one only after some time. */
+@Tag("queues")
 class TimedRefusalsScenarioTest {
   private static final String CONFIG = """
       {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,

@@ -6,12 +6,14 @@ import io.berth.app.internal.simulate.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gang of two must run in one zone, and starts in {@code a}. After the loss of a node, it can start in {@code b} only as a whole. */
+@Tag("gangs")
 final class BrokenGangAnswersTest {
   @TempDir private Path folder;
 

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Questions about a dump with two nodes of four GPUs. Each runs a pod whose claim takes three GPUs, or else one. */
 @NullMarked
+@Tag("queues")
+@Tag("devices")
 class MovedAlternativesTest {
   private static final String LOSS = "gets gpu/x1 (1 device) instead of gpu/x3 (3 devices) for claim gpus";
   private static final String QUEUE = """

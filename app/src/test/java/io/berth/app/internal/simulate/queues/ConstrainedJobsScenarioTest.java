@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reclaims and preemptions for jobs that pods on other nodes keep out, for jobs whose claims are shared, and for the replacements of lost pods. */
+@Tag("gangs")
 class ConstrainedJobsScenarioTest {
   private static final String SHARED = """
       {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: shared},

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue plugins as a user gets them who enables them by name, without arguments or gates. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("gangs")
 class DefaultQueuesScenarioTest {
   @TempDir private Path folder;
 

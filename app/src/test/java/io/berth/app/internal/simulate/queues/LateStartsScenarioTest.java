@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job starts as soon as a change lets it, and before the pods that come after it in the order. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("gangs")
 class LateStartsScenarioTest {
   private static final String POOL = "kai.scheduler/node-pool: h100";
 

@@ -21,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Queues with the workloads, devices and resizes that users have, through the commands. */
+@Tag("resize")
 final class QueuedWorkloadsTest {
   private static final String QUEUES = "../examples/config/queues.yaml";
   private static final String FAIR_SHARE = "../examples/config/fair-share.yaml";

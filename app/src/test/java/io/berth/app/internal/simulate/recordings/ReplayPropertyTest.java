@@ -21,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Records random runs with each feature, and replays them. {@code -Dreplay.runs=N} sets the number of seeds. */
+@Tag("queues")
 class ReplayPropertyTest {
 
   enum Theme {

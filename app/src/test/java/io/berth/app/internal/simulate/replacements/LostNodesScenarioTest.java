@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs and services whose nodes are drained, fail or vanish from minute 10 on. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("gangs")
 class LostNodesScenarioTest {
 
   private static final String SPOT_NOTICE = "cloud.google.com/impending-node-termination";

@@ -10,6 +10,7 @@ import io.berth.app.internal.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs whose pods stop at minute 10, before their controller has replaced them. */
 @ExtendWith(CheckedShortcuts.class)
+@Tag("gangs")
 class ReturningJobsScenarioTest {
   private static final String CRASH = "finish: pod/older-*, exitCode: 1";
 

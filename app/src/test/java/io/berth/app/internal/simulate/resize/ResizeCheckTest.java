@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code berth resize check} on {@code examples/manifests/queues}. */
+@Tag("queues")
 class ResizeCheckTest {
   private static final String POD =
       """

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts that resize the pods of {@code examples/manifests/queues}. */
+@Tag("queues")
 class ResizeScriptScenarioTest {
   private static final String EXAMPLE = "../examples/manifests/queues";
   private static final String CONFIG = "--config=../examples/config/queues.yaml";

@@ -20,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Follows the advice in the messages of {@link PlantedWait}s. More seeds: {@code -Dadvice.seed=FIRST -Dadvice.runs=N}. */
 @Tag("slow")
+@Tag("queues")
 class AdvicePropertyTest {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Waits with a second cause that does not decide, and jobs that could never run. */
+@Tag("queues")
 class TrueCausesScenarioTest {
   private static final String ONE_RACK = "kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack";
   private static final String DISKS =

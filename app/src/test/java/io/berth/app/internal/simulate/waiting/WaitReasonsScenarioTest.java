@@ -28,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Situations in which the job {@code me} waits for one known cause. */
+@Tag("queues")
 class WaitReasonsScenarioTest {
   private static final String H100 = "kai.scheduler/node-pool: h100";
   private static final String T4 = "kai.scheduler/node-pool: t4";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a simulated Job does after it loses pods, and what the report says of it. */
+@Tag("queues")
 class JobFailuresScenarioTest {
   private static final String PER_INDEX = "backoffLimitPerIndex: 20, maxFailedIndexes: 0";
   private static final String IGNORE = "podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}";

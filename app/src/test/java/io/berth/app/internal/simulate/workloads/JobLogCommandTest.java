@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("queues")
 class JobLogCommandTest {
 
   private static final String CLUSTER = "../examples/manifests/gpu-cluster/";

@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gangs")
 final class GroupedQueueTest {
   private final FakeTimers time = new FakeTimers();
   private final Groups plugin = new Groups();

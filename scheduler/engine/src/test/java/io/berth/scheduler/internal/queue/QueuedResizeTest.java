@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.NominationLoss;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("resize")
 final class QueuedResizeTest {
   private static final PodInfo RESIZED = pod("p").uid("p").on("n").condition("PodResizePending", "True", "Deferred").info();
 
