@@ -35,7 +35,12 @@ final class DeviceFields {
   private static final Field TOLERATIONS =
       list(keyed(object("operator", oneOf("Exists", "Equal"), "effect", oneOf(EFFECTS), "tolerationSeconds", amount())));
   private static final Field CONDITIONS = list(name("condition"));
-  private static final Field COUNTERS = map((names, counter) -> names.name("counter", counter), object("value", amount()));
+  private static final Field NODE_OPERATIONS = list(oneOf("NodePrepareResources", "NodeUnprepareResources", "*"));
+  private static final Field WANTED_CAPACITY = object("requests", capacities(amount()));
+  private static final Field POLICY =
+      object("default", amount(), "validValues", list(amount()), "validRange", object("min", amount(), "max", amount(), "step", amount()));
+  private static final Field SHARED_COUNTERS = counters(object("value", amount(), "consumptionPolicy", POLICY));
+  private static final Field CONSUMED_COUNTERS = counters(object("value", amount(), "valueFrom", object("capacityName", name("capacity"))));
 
   /** {@code REQUEST} or {@code REQUEST/ALTERNATIVE}. */
   private static final Field REQUEST =
@@ -50,7 +55,7 @@ final class DeviceFields {
           "count", amount(),
           "adminAccess", amount(),
           "tolerations", TOLERATIONS,
-          "capacity", object("requests", capacities(amount())),
+          "capacity", WANTED_CAPACITY,
           "derivedAttributes", text());
 
   private static final Field RESULT =
@@ -64,8 +69,11 @@ final class DeviceFields {
           "consumedCapacity", capacities(amount()),
           "bindingConditions", CONDITIONS,
           "bindingFailureConditions", CONDITIONS,
-          "skipNodeOperations", text(),
+          "skipNodeOperations", NODE_OPERATIONS,
           "tolerations", TOLERATIONS);
+
+  private static final Field DEVICE_CONDITION =
+      object("type", name("condition"), "status", oneOf("True", "False", "Unknown"), "reason", text());
 
   private static final Field CLAIM_STATUS =
       object(
@@ -82,7 +90,7 @@ final class DeviceFields {
                       "pool", name("pool"),
                       "device", name("device"),
                       "shareID", name("uid"),
-                      "conditions", list(object("type", name("condition"), "status", oneOf("True", "False", "Unknown"))))));
+                      "conditions", list(DEVICE_CONDITION))));
 
   static final Field CLAIM =
       object(
@@ -97,14 +105,7 @@ final class DeviceFields {
                           "config", text())),
           "status", CLAIM_STATUS);
 
-  private static final Field CAPACITY =
-      object(
-          "value", amount(),
-          "requestPolicy",
-              object(
-                  "default", amount(),
-                  "validValues", list(amount()),
-                  "validRange", object("min", amount(), "max", amount(), "step", amount())));
+  private static final Field CAPACITY = object("value", amount(), "requestPolicy", POLICY);
 
   private static final Field NODE_RESOURCE =
       object(
@@ -117,7 +118,7 @@ final class DeviceFields {
           "attributes", text(),
           "capacity", capacities(CAPACITY),
           "consumesCounters",
-              list(object("counterSet", name("counterset"), "counters", COUNTERS, "compatibilityGroups", list(name("group")))),
+              list(object("counterSet", name("counterset"), "counters", CONSUMED_COUNTERS, "compatibilityGroups", list(name("group")))),
           "nodeName", name("node"),
           "nodeSelector", NODES,
           "allNodes", amount(),
@@ -139,14 +140,19 @@ final class DeviceFields {
                   "nodeSelector", NODES,
                   "allNodes", amount(),
                   "perDeviceNodeSelection", amount(),
-                  "skipNodeOperations", text(),
+                  "skipNodeOperations", NODE_OPERATIONS,
                   "devices", list(DEVICE),
-                  "sharedCounters", list(object("name", name("counterset"), "counters", COUNTERS))));
+                  "sharedCounters", list(object("name", name("counterset"), "counters", SHARED_COUNTERS))));
 
   static final Field CLASS =
       object(
           "metadata", RecordedFields.metadata("deviceclass"),
-          "spec", object("selectors", text(), "config", text(), "extendedResourceName", word(Names::resource)));
+          "spec",
+              object(
+                  "selectors", text(),
+                  "config", text(),
+                  "extendedResourceName", word(Names::resource),
+                  "extendedResourceRequest", object("capacity", WANTED_CAPACITY)));
 
   static final Field TAINT_RULE =
       object(
@@ -157,6 +163,10 @@ final class DeviceFields {
                   "taint", TAINT));
 
   private DeviceFields() {}
+
+  private static Field counters(Field values) {
+    return map((names, counter) -> names.name("counter", counter), values);
+  }
 
   private static Field capacities(Field values) {
     return map((names, capacity) -> names.name("capacity", capacity), values);
