@@ -1,4 +1,5 @@
-# The rights that a scheduler with queues had in the release 3ced949c. conformance/queues runs today's scheduler with each set.
+# The rights that a scheduler with queues had in the first release, 3ced949c. Those of later releases include them.
+# conformance/queues runs today's scheduler with each set.
 ---
 # The chart's, for a profile with QueueCapacity, with or without FairShare.
 apiVersion: rbac.authorization.k8s.io/v1

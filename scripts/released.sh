@@ -3,7 +3,7 @@
 
 # The release that the working tree is compared with. CONTRIBUTING.md says what it promises.
 # shellcheck disable=SC2034
-release_commit=3ced949c
+release_commit=76a964db2
 
 # Exits unless the repository has the commit. A shallow clone fetches its history first.
 require_commit() {
