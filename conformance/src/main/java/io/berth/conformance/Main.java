@@ -14,7 +14,7 @@ public final class Main {
       """
       usage: conformance/run SUITE [FILE...]
 
-      Runs the cases of a suite and shows where Berth differs from upstream (kube-scheduler v1.38.0-rc.0).
+      Runs the cases of a suite and shows where Berth differs from upstream (kube-scheduler v1.38.0).
       A file is plain JSON or compressed by gzip or xz. Without a file: the copy that the project holds.
       The last line is "N passed, M failed"; cases that need what is not there yet are counted on the line before.
       Exit status: 0 all passed, 1 some failed, 2 unusable input.

@@ -312,6 +312,25 @@ class VolumeScenarioTest {
   }
 
   @Test
+  void aPodThatIsPreemptedAfterItsVolumeWasRequestedIsDeleted() {
+    controller.close();
+    create(node("n1", "n1"), delayedClass(DRIVER),
+        new PriorityClassBuilder().withNewMetadata().withName("urgent").endMetadata().withValue(1000).build(),
+        withThreeCpus(pod("low", "x")), claim("x"));
+    assertThat(nodeOf("low")).as("it waits in PreBind for its volume").isEmpty();
+
+    create(withThreeCpus(pod("high")).edit().editSpec().withPriorityClassName("urgent").endSpec().build());
+
+    assertThat(nodeOf("high")).isEqualTo("n1");
+    assertThat(cluster.pod("low")).isNull();
+  }
+
+  private static Pod withThreeCpus(Pod pod) {
+    return pod.edit().editSpec().editFirstContainer().withNewResources().addToRequests("cpu", new Quantity("3")).endResources()
+        .endContainer().endSpec().build();
+  }
+
+  @Test
   void withoutStorageObjectsTheReasonNamesTheKindsAndTheFirstObjectWakesThePod() {
     create(node("n1", "n1"), pod("p", "x"));
     assertThat(reason("p")).contains("there are no PersistentVolumeClaims, PersistentVolumes, StorageClasses");

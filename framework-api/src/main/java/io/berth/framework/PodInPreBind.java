@@ -11,11 +11,23 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PodInPreBind {
   /**
-   * Cancels the binding cycle unless binding has begun.
+   * Cancels the binding cycle unless binding has begun, or a plugin has {@linkplain #markPrebound marked} the pod.
    *
    * @return whether the pod is cancelled now
    */
   boolean cancelPod(String reason);
+
+  /**
+   * Makes a preemption delete the pod, instead of returning it to the scheduling queue. A PreBind plugin calls this before work that ties
+   * the pod to its node and that Unreserve cannot undo, such as provisioning a local volume. The mark lasts for this attempt. Any thread.
+   *
+   * <p>PreBind is still cancelled if the pod or its node is deleted, its gang fails, or its time is up.
+   *
+   * @return {@code false} if the pod has been cancelled already; the plugin must then not begin that work
+   */
+  default boolean markPrebound() {
+    return true;
+  }
 
   /**
    * Completes, on any thread, when the phase is over for the pod. One that has been cancelled gives back in the same task what it holds on

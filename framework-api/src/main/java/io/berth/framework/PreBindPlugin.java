@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
  *       perhaps on another node.
  * </ul>
  *
- * <p>So the work must be safe to repeat. To undo it after a failure, implement {@link ReservePlugin#unreserve}. By default the scheduler
- * sets no time limit, so give the work one:
+ * <p>So the work must be safe to repeat. To undo it after a failure, implement {@link ReservePlugin#unreserve}. If it ties the pod to its
+ * node for good, call {@link PodInPreBind#markPrebound} first. By default the scheduler sets no time limit, so give the work one:
  *
  * <pre>{@code
  * public final class RegisterPod implements PreBindPlugin {

@@ -3,7 +3,6 @@ package io.berth.scheduler;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
-import io.berth.framework.PodInPreBind;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueSortPlugin;
@@ -45,6 +44,7 @@ import io.berth.scheduler.internal.queue.Role;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.BlockedThreadWatchdog;
 import io.berth.scheduler.internal.runtime.PluginByPlugin;
+import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.ProfilePlugins;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
@@ -337,9 +337,9 @@ final class Engine {
       if (parts.waitingPods().reject(pod.uid())) {
         return true;
       }
-      PodInPreBind preBind = parts.preBindPods().get(pod.uid());
+      PreBindPods.Entry preBind = parts.preBindPods().get(pod.uid());
       if (preBind != null) {
-        preBind.cancelPod("pod " + pod.key() + " has been deleted");
+        preBind.abort("pod " + pod.key() + " has been deleted");
       }
       return false;
     }

@@ -16,6 +16,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
+import io.berth.framework.PodInPreBind;
 import io.berth.framework.PostBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Profile;
@@ -202,6 +203,53 @@ class BindingScenarioTest {
 
     assertThat(calls).contains("unreserve R1");
     assertThat(harness.nodeOf("q")).isEqualTo("n1");
+  }
+
+  @Test
+  void aMarkedPodCannotBeCancelledByAPluginAndIsBound() {
+    List<PodInPreBind> marked = new ArrayList<>();
+    CompletableFuture<Status> work = new CompletableFuture<>();
+    SchedulerHarness harness = marking(marked, work).given(node("n1").cpu("1").obj(), pod("p").cpu("1").obj());
+
+    assertThat(marked.getFirst().cancelPod("preempted")).isFalse();
+    assertThat(harness.run().nodeOf("p")).isEmpty();
+    work.complete(Status.SUCCESS);
+
+    assertThat(harness.run().nodeOf("p")).isEqualTo("n1");
+  }
+
+  @Test
+  void theDeletionOfAMarkedPodStillCancelsItsPreBind() {
+    CompletableFuture<Status> work = new CompletableFuture<>();
+    SchedulerHarness harness = marking(new ArrayList<>(), work).given(node("n1").cpu("1").obj(), pod("p").cpu("1").obj());
+
+    harness.cluster.remove(harness.cluster.pod("p"));
+    harness.run();
+
+    assertThat(work).isCompletedWithValue(Status.error("stopped"));
+    assertThat(calls).contains("unreserve R1");
+  }
+
+  @Test
+  void theDeletionOfItsNodeStillCancelsThePreBindOfAMarkedPod() {
+    List<PodInPreBind> marked = new ArrayList<>();
+    CompletableFuture<Status> work = new CompletableFuture<>();
+    SchedulerHarness harness = marking(marked, work).given(node("n1").cpu("1").obj(), pod("p").cpu("1").obj());
+
+    harness.cluster.remove(node("n1").obj());
+    harness.run();
+
+    assertThat(calls).contains("unreserve R1");
+    assertThat(harness.cluster.bindings()).isEmpty();
+    assertThat(marked.getFirst().markPrebound()).as("a mark after the cancellation").isFalse();
+  }
+
+  private SchedulerHarness marking(List<PodInPreBind> marked, CompletableFuture<Status> work) {
+    return new SchedulerHarness(withBooks().enable("B", handle -> preBind("B", RUN, (pod, cancelled) -> {
+      marked.add(handle.podInPreBind(pod.uid()));
+      assertThat(marked.getLast().markPrebound()).isTrue();
+      return until(cancelled, work);
+    })).build());
   }
 
   private static CompletableFuture<Status> until(Cancellation cancelled, CompletableFuture<Status> work) {

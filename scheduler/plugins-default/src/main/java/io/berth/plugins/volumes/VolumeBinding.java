@@ -3,6 +3,7 @@ package io.berth.plugins.volumes;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
+import io.berth.framework.PodInPreBind;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFlightDecision;
@@ -274,6 +275,11 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
     VolumeBinder binder = state.find(BINDER);
     if (binder == null) {
       return CompletableFuture.completedStage(Status.SUCCESS);
+    }
+    // Unreserve cannot undo the writes below. A preemption must delete the pod from now on, so that its ephemeral volumes go with it.
+    PodInPreBind preBinding = handle.podInPreBind(pod.uid());
+    if (preBinding != null && !preBinding.markPrebound()) {
+      return CompletableFuture.completedStage(Status.error(String.valueOf(cancellation.reason())));
     }
     handle.explainWait(pod, name(), "waiting for the volumes of " + String.join(", ", binder.claimNames()));
     return binder.bind(bindTimeout, cancellation).whenComplete((status, failure) -> {

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
+import io.berth.framework.PodInPreBind;
 import io.berth.framework.Status;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.storage.CSIDriverSpecBuilder;
@@ -134,6 +135,58 @@ class VolumeBindingTest {
     bench.put(unboundClaim("data", "1Gi"));
 
     assertThat(result).isCompletedWithValue(Status.error("binding volumes: selectedNode annotation reset for PVC \"data\""));
+  }
+
+  /** This test and the next two are upstream's TestPreBindPreemption. */
+  @Test
+  void aPodThatIsPreemptedBeforeVolumeBindingWritesNothing() {
+    bench.put(delayedClass(DRIVER), unboundClaim("data", "1Gi"));
+    assertThat(inPreBind().cancelPod("preempted")).isTrue();
+
+    assertThat(preBindOnN1()).isCompletedWithValueMatching(status -> !status.isSuccess());
+    assertThat(bench.handle.recordedWrites().requests()).isEmpty();
+  }
+
+  @Test
+  void aPodWhoseVolumeBindingHasStartedCannotBePreemptedInMemory() {
+    bench.put(delayedClass(DRIVER), unboundClaim("data", "1Gi"));
+    PodInPreBind preBinding = inPreBind();
+
+    assertThat(preBindOnN1()).isNotDone();
+    assertThat(bench.handle.recordedWrites().requests()).containsExactly("update persistentvolumeclaims default/data");
+    assertThat(preBinding.cancelPod("preempted")).isFalse();
+  }
+
+  @Test
+  void aPodWhoseVolumesAreBoundCanBePreemptedInMemory() {
+    bench.put(localVolume("disk", "1Gi", "n1"), boundClaim("data", "disk"));
+    PodInPreBind preBinding = inPreBind();
+
+    assertThat(preBindOnN1()).isCompletedWithValue(Status.SUCCESS);
+    assertThat(bench.handle.recordedWrites().requests()).isEmpty();
+    assertThat(preBinding.cancelPod("preempted")).isTrue();
+  }
+
+  /** Puts the pod into PreBind, where the first of a cancellation and a mark wins. */
+  private PodInPreBind inPreBind() {
+    var preBinding = new PodInPreBind() {
+      private boolean cancelled;
+      private boolean marked;
+
+      @Override
+      public boolean cancelPod(String reason) {
+        cancelled = !marked;
+        return cancelled;
+      }
+
+      @Override
+      public boolean markPrebound() {
+        marked = !cancelled;
+        return marked;
+      }
+    };
+    bench.handle.preBinding(pod.info().uid(), preBinding);
+    return preBinding;
   }
 
   @Test

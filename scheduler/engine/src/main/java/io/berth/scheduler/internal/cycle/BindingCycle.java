@@ -159,7 +159,7 @@ final class BindingCycle implements BindingCall.Progress {
 
   /** Ends the phase in which the pod can be cancelled, and returns whether it was not. */
   boolean endPreBind() {
-    return preBinding == null || preBinding.markPrebound();
+    return preBinding == null || preBinding.finish();
   }
 
   /** Binds the pod, unless it was cancelled. */
@@ -180,7 +180,7 @@ final class BindingCycle implements BindingCall.Progress {
     if (atBarrier) {
       fail(failure);
     } else if (!context.waitingPods().reject(pod.uid()) && preBinding != null) {
-      preBinding.cancelPod(failure.message());
+      preBinding.abort(failure.message());
     }
   }
 

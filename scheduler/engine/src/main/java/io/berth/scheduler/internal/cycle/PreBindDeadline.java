@@ -1,8 +1,8 @@
 package io.berth.scheduler.internal.cycle;
 
-import io.berth.framework.PodInPreBind;
 import io.berth.framework.Timers;
 import io.berth.scheduler.internal.runtime.GoDuration;
+import io.berth.scheduler.internal.runtime.PreBindPods;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +20,13 @@ final class PreBindDeadline {
   }
 
   /** Starts the clock, unless there is no limit or the phase has already ended. */
-  void start(PodInPreBind pod, Runnable abandon) {
+  void start(PreBindPods.Entry pod, Runnable abandon) {
     Duration limit = context.preBindTimeout();
     if (!limit.isZero()) {
       after(
           limit,
           () -> {
-            pod.cancelPod("timed out after " + GoDuration.format(limit));
+            pod.abort("timed out after " + GoDuration.format(limit));
             after(GRACE, abandon);
           });
     }

@@ -31,7 +31,7 @@ public final class PreBindPods {
   }
 
   /** The pod, or {@code null}. */
-  public @Nullable PodInPreBind get(String uid) {
+  public @Nullable Entry get(String uid) {
     return pods.get(uid);
   }
 
@@ -39,13 +39,23 @@ public final class PreBindPods {
   public static final class Entry implements PodInPreBind {
     private final CancellationSource cancellation = new CancellationSource();
     private final CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+    private boolean marked;
     private boolean finished;
     private boolean canceled;
 
     @Override
     public boolean cancelPod(String reason) {
+      return cancel(reason, false);
+    }
+
+    /** Cancels a binding cycle that cannot succeed any more, even if a plugin has marked the pod. Too late once binding has begun. */
+    public void abort(String reason) {
+      cancel(reason, true);
+    }
+
+    private boolean cancel(String reason, boolean evenIfMarked) {
       synchronized (this) {
-        if (finished) {
+        if (finished || (marked && !evenIfMarked)) {
           return false;
         }
         canceled = true;
@@ -64,8 +74,14 @@ public final class PreBindPods {
       return cancellation;
     }
 
-    /** From now on the pod cannot be cancelled; false when it has been. */
+    @Override
     public synchronized boolean markPrebound() {
+      marked |= !canceled;
+      return !canceled;
+    }
+
+    /** From now on the pod cannot be cancelled; false when it has been. */
+    public synchronized boolean finish() {
       if (canceled) {
         return false;
       }

@@ -100,7 +100,10 @@ public final class Evictor {
             });
   }
 
-  /** {@code null} when the victim is about to be bound. A victim in PreBind is taken back when what it has under way is over. */
+  /**
+   * Returns {@code null} if the victim is about to be bound, or if a PreBind plugin has tied it to its node. Any other victim in PreBind is
+   * taken back when its plugins have ended their work.
+   */
   private @Nullable CompletionStage<Eviction> takeBack(PodInfo victim) {
     WaitingPod waiting = handle.waitingPod(victim.uid());
     if (waiting != null) {
