@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the checks compare with the release
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -33,7 +33,7 @@ jobs:
           go-version-file: conformance/upstream/go.mod
           cache-dependency-path: conformance/upstream/go.sum
       - run: sudo apt-get update # promtool comes from the package lists, which only root can update
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
-          version: v4.2.0
+          version: v4.3.3
       - run: .ci/run ${{ matrix.stage }}

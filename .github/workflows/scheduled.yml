@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -30,9 +30,9 @@ jobs:
         with:
           go-version-file: conformance/upstream/go.mod
           cache: false # CI's cache has the same key, and should not grow by the kubelet and the specs
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
-          version: v4.2.0
+          version: v4.3.3
       - run: sudo apt-get update # promtool comes from the package lists
       - if: matrix.job == 'e2e' || matrix.job == 'kubelet' # the nodes run in user namespaces, which Ubuntu restricts
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
@@ -56,7 +56,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25

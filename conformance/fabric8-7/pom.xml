@@ -15,6 +15,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-vertx-5</artifactId>
+      <!-- The last release of this transport for fabric8 7. -->
       <version>7.9.0</version>
     </dependency>
     <dependency>

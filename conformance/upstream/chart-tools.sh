@@ -1,7 +1,7 @@
 # Sourced by the checks of the chart. Puts helm and promtool on the PATH. A tool that is missing is installed into Berth's cache:
 # Helm from conda-forge by micromamba, and promtool, which conda-forge lacks, from the distribution's package by apt-get.
 tools=${BERTH_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/berth}/chart-tools
-helm_version=4.2.0
+helm_version=4.2.0 # the newest that conda-forge has
 PATH=$PATH:$tools/helm-$helm_version/bin:$tools/promtool
 if ! command -v helm > /dev/null && command -v micromamba > /dev/null; then
   micromamba create -q -y -p "$tools/helm-$helm_version" --override-channels -c conda-forge "kubernetes-helm=$helm_version" >&2 || true

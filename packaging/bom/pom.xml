@@ -31,7 +31,6 @@
     <ortools.version>9.15.6755</ortools.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <vertx.version>5.2.5</vertx.version>
   </properties>
@@ -160,11 +159,6 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-text</artifactId>
         <version>${commons-text.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.semver4j</groupId>
-        <artifactId>semver4j</artifactId>
-        <version>${semver4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

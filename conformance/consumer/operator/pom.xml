@@ -14,6 +14,7 @@
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-client-bom</artifactId>
+        <!-- The oldest fabric8 that Berth runs on. -->
         <version>7.9.0</version>
         <type>pom</type>
         <scope>import</scope>

@@ -7,7 +7,7 @@ require (
 	k8s.io/apimachinery v0.35.3
 	k8s.io/client-go v0.35.3
 	sigs.k8s.io/controller-runtime v0.23.3
-	sigs.k8s.io/kueue v0.17.8
+	sigs.k8s.io/kueue v0.17.8 // later releases could not be downloaded as Go modules
 )
 
 require (

@@ -39,9 +39,9 @@ func main() {
 	client, events := manager.GetClient(), manager.GetEventRecorder("leaderworkerset")
 	gangs := schedulerprovider.NewVolcanoProvider(client)
 	must(controllers.SetupIndexes(manager.GetFieldIndexer()))
-	must(controllers.NewLeaderWorkerSetReconciler(client, scheme.Scheme, events).SetupWithManager(manager))
+	must(controllers.NewLeaderWorkerSetReconciler(client, scheme.Scheme, events, gangs).SetupWithManager(manager))
 	must(controllers.NewPodReconciler(client, scheme.Scheme, events, gangs).SetupWithManager(manager))
-	must(webhooks.SetupLeaderWorkerSetWebhook(manager))
+	must(webhooks.SetupLeaderWorkerSetWebhook(manager, webhooks.LeaderWorkerSetWebhook{SchedulerProvider: schedulerprovider.Volcano}))
 	must(webhooks.NewPodWebhook(gangs).Setup(manager))
 	must(manager.Start(ctrl.SetupSignalHandler()))
 }

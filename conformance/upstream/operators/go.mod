@@ -3,7 +3,7 @@ module upstream-operators
 go 1.27.0
 
 require (
-	github.com/kai-scheduler/KAI-scheduler v0.19.0
+	github.com/kai-scheduler/KAI-scheduler v0.19.0 // later releases could not be downloaded as Go modules
 	github.com/kubeflow/mpi-operator v0.8.2
 	github.com/kubeflow/trainer/v2 v2.4.0
 	github.com/ray-project/kuberay/ray-operator v1.8.0

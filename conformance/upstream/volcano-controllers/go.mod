@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	k8s.io/client-go v0.34.1
 	volcano.sh/apis v0.0.0
-	volcano.sh/volcano v1.14.1
+	volcano.sh/volcano v1.14.1 // later releases could not be downloaded as Go modules
 )
 
 require (
