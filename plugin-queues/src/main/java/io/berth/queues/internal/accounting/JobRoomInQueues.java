@@ -55,7 +55,6 @@ public final class JobRoomInQueues {
   private final Map<String, HoldSamples> byQueue = new HashMap<>();
   /** The same, for the holds of the lost pods of jobs. */
   private final Map<String, Set<JobRoom>> ofLostPods = new HashMap<>();
-  private final Set<JobRoom> uncreated = new HashSet<>();
   /** The pods that evict nothing while a hold lasts, by UID. */
   private final Map<JobRoom, Map<String, PodInfo>> behind = new HashMap<>();
   private final UsageSums<JobRoom, Alike> kept = new UsageSums<>(this::keptBy);
@@ -92,7 +91,6 @@ public final class JobRoomInQueues {
     if (after != null) {
       index(hold, after);
     } else {
-      uncreated.remove(hold);
       Optional.ofNullable(behind.remove(hold)).ifPresent(pods -> handle.schedulingExecutor().execute(() -> startOver(pods.values())));
     }
     boolean same = before != null && after != null && before.demand.equals(after.demand) && before.gone.equals(after.gone);
@@ -104,10 +102,18 @@ public final class JobRoomInQueues {
     hold.arriving().forEach(member -> SetMaps.add(byMemberUid, member.pod().uid(), hold));
     sums.gone.forEach(key -> SetMaps.add(byGoneKey, key, hold));
     sums.demand.keySet().forEach(queue -> byQueue.computeIfAbsent(queue, _ -> new HoldSamples()).add(hold));
-    if (hold.arriving().get(0).standIn() && !hold.isOfVacancies() && !LongRunning.restartsAlways(hold.arriving().get(0).pod())) {
+    if (keepsPlaceInLine(hold)) {
       sums.demand.keySet().forEach(queue -> SetMaps.add(ofLostPods, queue, hold));
     }
     kept.put(hold);
+  }
+
+  /** Returns whether the hold's pods count in their team's usage against the jobs behind them. Those of a service do not. */
+  private static boolean keepsPlaceInLine(JobRoom hold) {
+    return switch (hold.reason()) {
+      case LOST_MEMBERS, LOST_JOB, LATER_PODS -> !LongRunning.restartsAlways(hold.arriving().get(0).pod());
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, REPLICAS, KEPT_PLACES -> false;
+    };
   }
 
   private void unindex(JobRoom hold, Sums sums) {
@@ -142,8 +148,8 @@ public final class JobRoomInQueues {
   /** The claims of lost pods are deleted with them, so only the hold's devices still show their GPUs. A vacancy has its own charge. */
   private void addGpusOfDeletedClaims(JobRoom hold, Map<String, QueueUsage> demand) {
     PodInfo first = hold.arriving().get(0).pod();
-    if (hold.devices().isEmpty() || demand.isEmpty()
-        || !hold.arriving().stream().allMatch(member -> member.standIn() && vacancies.leftBy(member.pod()) == null)) {
+    if (hold.devices().isEmpty() || demand.isEmpty() || !hold.reason().hasOnlyStandIns()
+        || hold.arriving().stream().anyMatch(member -> vacancies.leftBy(member.pod()) != null)) {
       return;
     }
     Membership member = accounting.membership(QueuePod.of(first));
@@ -154,12 +160,23 @@ public final class JobRoomInQueues {
 
   /** The hold of a gang keeps no quota that the replica's service keeps or that its heir has. */
   private static boolean hasPassedOnQuota(JobRoom hold, Vacancy vacancy) {
-    return !hold.isOfVacancies() && (vacancy.holdsOnlyQuota() || vacancy.heir() != null);
+    return switch (hold.reason()) {
+      case REPLICAS -> false;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, LOST_MEMBERS, LOST_JOB, LATER_PODS, KEPT_PLACES ->
+          vacancy.holdsOnlyQuota() || vacancy.heir() != null;
+    };
   }
 
   /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */
   private boolean isBesideOwnTurn(JobRoom hold) {
-    return hold.awaitsNodesUntil() != null && holdFor(hold.arriving().get(0).pod()).isPresent();
+    return leavesQuotaToTurn(hold) && holdFor(hold.arriving().get(0).pod()).isPresent();
+  }
+
+  private static boolean leavesQuotaToTurn(JobRoom hold) {
+    return switch (hold.reason()) {
+      case STARTING_NODES -> true;
+      case TURN, TURN_AT_LIMIT, LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS, KEPT_PLACES -> false;
+    };
   }
 
   /** A replacement that has its turn must not keep its quota a second time. */
@@ -234,8 +251,8 @@ public final class JobRoomInQueues {
 
   /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */
   private boolean repeatsLostMembers(JobRoom hold, PodInfo pod) {
-    RoomRequest.Placement first = hold.arriving().get(0);
-    return !first.standIn() && lostMembersOf.apply(first.pod()).filter(lost -> covers(lost, hold) && isClosed(lost, pod)).isPresent();
+    return !hold.reason().hasOnlyStandIns()
+        && lostMembersOf.apply(hold.arriving().get(0).pod()).filter(lost -> covers(lost, hold) && isClosed(lost, pod)).isPresent();
   }
 
   private boolean covers(JobRoom hold, JobRoom other) {
@@ -256,7 +273,7 @@ public final class JobRoomInQueues {
 
   /** Returns the hold that keeps room for this pod, other than one that awaits starting nodes. */
   public Optional<JobRoom> holdFor(PodInfo pod) {
-    return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> hold.awaitsNodesUntil() == null).findFirst();
+    return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> !leavesQuotaToTurn(hold)).findFirst();
   }
 
   /** Returns a planned usage by queue, with the lost pods of the pod's own team whose places are kept from it. */
@@ -268,7 +285,7 @@ public final class JobRoomInQueues {
 
   /** Returns the hold of an equal job ahead of the pod in its team's line, whose pods do not exist yet. */
   public Optional<JobRoom> equalJobAhead(PodInfo pod, String team) {
-    return ofLostPods.getOrDefault(team, Set.of()).stream().filter(uncreated::contains)
+    return ofLostPods.getOrDefault(team, Set.of()).stream().filter(JobRoomInQueues::awaitsCreation)
         .filter(hold -> hold.arriving().get(0).pod().resources().onNode().equals(pod.resources().onNode()))
         .filter(hold -> isAgainst(hold, pod)).findFirst();
   }
@@ -287,14 +304,17 @@ public final class JobRoomInQueues {
     }
   }
 
-  /** Notes that the pods of a hold do not exist yet. */
-  public void awaitsCreation(JobRoom hold) {
-    uncreated.add(hold);
+  /** Returns whether the hold speaks for a job whose pods do not exist yet, and ends as soon as they do. */
+  private static boolean awaitsCreation(JobRoom hold) {
+    return switch (hold.reason()) {
+      case LOST_JOB -> true;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, LOST_MEMBERS, REPLICAS, LATER_PODS, KEPT_PLACES -> false;
+    };
   }
 
-  /** Returns the requests of those pods. They keep their queue its fair share. */
+  /** Returns the requests of the pods that await their creation. They keep their queue its fair share. */
   public QueueUsage requestedByLostPodsIn(String queue) {
-    QueueAmounts sum = ofLostPods.getOrDefault(queue, Set.of()).stream().filter(uncreated::contains)
+    QueueAmounts sum = ofLostPods.getOrDefault(queue, Set.of()).stream().filter(JobRoomInQueues::awaitsCreation)
         .map(hold -> demandOf(hold, queue)).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO, sum);
   }

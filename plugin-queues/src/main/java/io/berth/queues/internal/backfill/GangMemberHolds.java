@@ -3,11 +3,8 @@ package io.berth.queues.internal.backfill;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.JobHold;
-import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
@@ -43,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -166,15 +162,8 @@ final class GangMemberHolds {
 
   private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
     int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
-    return roomOf("a lost member of gang " + gang.root().name(), lost, devices, other -> accessOf(other, gang.id(), lost, priority))
-        .forReplicasWhile(() -> !queues.heldReplicasAmong(lost).isEmpty());
-  }
-
-  /** Returns a hold in which lost pods stand in for their replacements. */
-  static JobRoom roomOf(String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
-      Function<PodInfo, JobRoom.Access> access) {
-    var hold = new JobHold(job, lost.stream().map(pod -> new RoomRequest.Placement(pod, pod.nodeName(), true)).toList(), lost, null);
-    return new JobRoom(PluginNames.BACKFILL, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
+    return JobRoom.ofLostMembers(PluginNames.BACKFILL, "a lost member of gang " + gang.root().name(), lost, devices,
+        other -> accessOf(other, gang.id(), lost, priority), () -> !queues.heldReplicasAmong(lost).isEmpty());
   }
 
   /** Returns the hold that keeps the room of a lost pod for its gang. */

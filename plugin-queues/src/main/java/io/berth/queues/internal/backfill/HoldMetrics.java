@@ -4,12 +4,12 @@ import io.berth.framework.Handle;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +17,9 @@ import java.util.Map;
 /** The gauges of held room and of turns. */
 final class HoldMetrics {
   private static final Duration AGE_INTERVAL = Duration.ofSeconds(15);
+  private static final String EVICTION = "eviction";
+  private static final String MISSING_MEMBERS = "missing_members";
+  private static final String TURN = "turn";
 
   private final Handle handle;
   private final BackfillQueueView queues;
@@ -26,7 +29,7 @@ final class HoldMetrics {
   private final Gauge age;
   /** Counted when a hold begins, since the claims of a lost member do not last. */
   private final Map<RoomHold, BigDecimal> gpusByHold = new HashMap<>();
-  private final Map<RoomHold.Kind, BigDecimal> gpusByKind = new EnumMap<>(RoomHold.Kind.class);
+  private final Map<String, BigDecimal> gpusByLabel = new HashMap<>();
 
   private HoldMetrics(Handle handle, BackfillQueueView queues, List<Turn> turns) {
     this.handle = handle;
@@ -42,7 +45,7 @@ final class HoldMetrics {
   static void publish(Handle handle, BackfillQueueView queues, List<Turn> turns) {
     if (!handle.metrics().equals(SchedulerMetrics.NONE)) {
       var metrics = new HoldMetrics(handle, queues, turns);
-      List.of(RoomHold.Kind.values()).forEach(kind -> metrics.add(kind, BigDecimal.ZERO));
+      List.of(EVICTION, MISSING_MEMBERS, TURN).forEach(label -> metrics.add(label, BigDecimal.ZERO));
       metrics.publishTurns();
       SchedulerServices.of(handle).held.onChange(metrics::changed);
       handle.every(AGE_INTERVAL, metrics::publishTurns);
@@ -52,16 +55,22 @@ final class HoldMetrics {
   private void changed(RoomHold hold, boolean inForce) {
     BigDecimal after = inForce ? queues.gpusOf(hold) : BigDecimal.ZERO;
     BigDecimal before = inForce ? gpusByHold.put(hold, after) : gpusByHold.remove(hold);
-    add(hold.kind(), before == null ? after : after.subtract(before));
+    add(labelOf(hold), before == null ? after : after.subtract(before));
     publishTurns();
   }
 
-  private void add(RoomHold.Kind kind, BigDecimal difference) {
-    gpus.set(gpusByKind.merge(kind, difference, BigDecimal::add).doubleValue(), switch (kind) {
-      case REQUEST -> "eviction";
-      case LOST_MEMBERS -> "missing_members";
-      case TURN -> "turn";
-    });
+  private static String labelOf(RoomHold hold) {
+    if (!(hold instanceof JobRoom job)) {
+      return EVICTION;
+    }
+    return switch (job.reason()) {
+      case LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS, KEPT_PLACES -> MISSING_MEMBERS;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES -> TURN;
+    };
+  }
+
+  private void add(String label, BigDecimal difference) {
+    gpus.set(gpusByLabel.merge(label, difference, BigDecimal::add).doubleValue(), label);
   }
 
   private void publishTurns() {

@@ -66,8 +66,9 @@ final class LaterPods {
       return;
     }
     int priority = queues.priority(first);
-    var hold = new JobRoom(PluginNames.BACKFILL, new JobHold("the later pods of " + turn.job(), standIns, List.of(), null),
-        List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
+    var view = new JobHold("the later pods of " + turn.job(), standIns, List.of(), null);
+    var hold = new JobRoom(JobRoom.Reason.LATER_PODS, PluginNames.BACKFILL, view, List.of(), Map.of(),
+        new JobRoom.InQueues(List.of(), Resources.EMPTY),
         pod -> minResources.areSiblings(first, pod) || queues.priority(pod) > priority ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     holds.put(hold, first);
     held.put(null, hold);

@@ -130,7 +130,8 @@ final class LimitTurn {
     List<RoomRequest.Placement> placements = job.core().stream().map(pod -> new RoomRequest.Placement(pod, "", false)).toList();
     Function<PodInfo, JobRoom.Access> access =
         Turn.accessTo(parts, job, job.core(), start, queues.olderEqualsOf(job.core()), () -> queues.standingOf(requireNonNull(hold)));
-    hold = new JobRoom(PluginNames.BACKFILL, new JobHold(job.name(), placements, awaited, null), List.of(), Map.of(),
+    var view = new JobHold(job.name(), placements, awaited, null);
+    hold = new JobRoom(JobRoom.Reason.TURN_AT_LIMIT, PluginNames.BACKFILL, view, List.of(), Map.of(),
         new JobRoom.InQueues(awaited, queues.toCome(job)), pod -> goesFirst.test(pod) ? JobRoom.Access.OPEN : access.apply(pod));
     queues.holdInQueues(hold, true);
     if (earlier != null) {

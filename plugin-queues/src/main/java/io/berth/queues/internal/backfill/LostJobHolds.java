@@ -13,6 +13,7 @@ import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
@@ -178,7 +179,6 @@ final class LostJobHolds {
     loss.hold = hold;
     loss.isOnNodes = hold != null && held.stream().allMatch(this::hasLeftUsableRoom);
     if (hold != null) {
-      queues.jobRoom().awaitsCreation(hold);
       if (loss.isOnNodes) {
         heldRoom.put(wasOnNodes ? earlier : null, hold);
       } else {
@@ -205,7 +205,7 @@ final class LostJobHolds {
     int priority = view.priorityOfDeparted(first);
     Map<String, List<AllocationResult>> devices = new TreeMap<>(loss.devices);
     devices.keySet().retainAll(held.stream().map(PodInfo::uid).collect(Collectors.toSet()));
-    return GangMemberHolds.roomOf("the replacement of pod " + first.key(), held, devices, pod -> {
+    return JobRoom.ofLostJob(PluginNames.BACKFILL, "the replacement of pod " + first.key(), held, devices, pod -> {
       boolean isBehind =
           view.priority(pod) < priority
               || (view.priority(pod) == priority && ages.since(pod).isAfter(loss.since));

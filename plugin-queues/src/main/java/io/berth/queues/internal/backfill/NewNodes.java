@@ -9,7 +9,6 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.resource.Resources;
 import io.berth.queues.internal.accounting.GangOutlook;
 import io.berth.queues.internal.accounting.MemberPlaces;
 import io.berth.queues.internal.accounting.NodeNeeds;
@@ -188,8 +187,7 @@ final class NewNodes {
 
   /** Returns when the first hold expires, or {@link Instant#MAX}. */
   Instant nextExpiry() {
-    return kept.values().stream().map(each -> requireNonNull(each.hold.awaitsNodesUntil())).min(Comparator.naturalOrder())
-        .orElse(Instant.MAX);
+    return kept.values().stream().map(each -> each.hold.awaitsNodesUntil()).min(Comparator.naturalOrder()).orElse(Instant.MAX);
   }
 
   void review() {
@@ -215,7 +213,7 @@ final class NewNodes {
   }
 
   private void renew(Kept earlier, Optional<WaitingJob> first, Set<String> promised) {
-    if (!handle.timers().now().isBefore(requireNonNull(earlier.hold.awaitsNodesUntil()))) {
+    if (!handle.timers().now().isBefore(earlier.hold.awaitsNodesUntil())) {
       end(earlier, "its other nodes have not started in time");
     } else if (first.isEmpty()) {
       boolean waits = waiting.jobOf(earlier.job.head()) != null;
@@ -312,8 +310,7 @@ final class NewNodes {
     var view = new JobHold("the start of " + job.name(),
         room.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), List.of(),
         null);
-    JobRoom hold = new JobRoom(PluginNames.BACKFILL, view, List.of(), room.devices(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
-        accessTo(job, members)).awaitingNodesUntil(expiry);
+    JobRoom hold = JobRoom.ofStartingNodes(PluginNames.BACKFILL, view, room.devices(), accessTo(job, members), expiry);
     Refusal notice = TurnRefusals.awaitsStartingNodes(room.starting(), expiry);
     kept.put(job.name(), new Kept(job, members, room, hold, notice));
     held.put(earlier == null ? null : earlier.hold, hold);

@@ -291,11 +291,19 @@ final class ReplicaHolds {
   /** A winner's request holds its room, so the vacancy must not hold it a second time. Nor must it beside the hold of a gang. */
   private void holdChanged(RoomHold hold, boolean inForce) {
     RoomRequest.Placement first = hold.arriving().get(0);
-    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && !job.isOfVacancies()) {
+    if (hold instanceof JobRoom job && mayCoverVacancies(job)) {
       room.update(hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).toList());
-    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !roomControl.isPlaced(first.pod())) {
+    } else if (hold.rank() == RoomHold.Rank.REQUEST && isPending(first) && !roomControl.isPlaced(first.pod())) {
       requestChanged(first, inForce);
     }
+  }
+
+  /** The holds for replicas are the result of an update, and must not cause another. */
+  private static boolean mayCoverVacancies(JobRoom hold) {
+    return switch (hold.reason()) {
+      case LOST_MEMBERS, LOST_JOB, LATER_PODS, KEPT_PLACES -> true;
+      case REPLICAS, TURN, TURN_AT_LIMIT, STARTING_NODES -> false;
+    };
   }
 
   /** A surplus pod has won other room than that of the claimants, and fills no place. */

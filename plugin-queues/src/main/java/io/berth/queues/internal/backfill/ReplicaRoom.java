@@ -5,6 +5,7 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.queues.internal.accounting.Batch;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
@@ -140,8 +141,8 @@ final class ReplicaRoom {
       queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
-          .ofVacancies(vacancies.audienceOf(held));
+      JobRoom room = JobRoom.ofReplicas(PluginNames.BACKFILL, "a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held),
+          vacancies.audienceOf(held));
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
@@ -156,8 +157,8 @@ final class ReplicaRoom {
       heldRoom.end(earlier, whyEnded(earlier));
       storedState.changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
-      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
-          .forReplicasWhile(() -> true).ofVacancies(vacancies.audienceOf(held));
+      JobRoom room = JobRoom.ofReplicas(PluginNames.BACKFILL, "a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held),
+          vacancies.audienceOf(held));
       byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
         heldRoom.putWithoutRetry(earlier, room);

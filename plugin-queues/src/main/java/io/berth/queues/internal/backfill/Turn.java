@@ -472,7 +472,7 @@ final class Turn {
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
-    var later = new JobRoom(PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
+    var later = new JobRoom(JobRoom.Reason.TURN, PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
         accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
     entry = later;
     heldRoom.put(earlier, later);

@@ -156,9 +156,9 @@ final class Turns implements HeldRoom.TurnGiver {
         slices -> ObjectChanges.follow(slices, (before, after) -> isReviewUrgent |= after != null));
     services.engine.beforeEachCycle(this::reviewIfUrgent);
     services.held.onChange((hold, inForce) -> {
-      if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
+      if (hold.rank() == RoomHold.Rank.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
-      } else if (hold.kind() != RoomHold.Kind.TURN && !inForce) {
+      } else if (!inForce && goesBeforeTurns(hold)) {
         hold.arriving().stream().filter(place -> !services.room.isPlaced(place.pod()))
             .forEach(place -> obstacles.roomReleased(place.pod(), place.node()));
         clusterChanged();
@@ -166,6 +166,14 @@ final class Turns implements HeldRoom.TurnGiver {
     });
     EmptyCluster.of(handle).onChange(this::reviewPauses);
     handle.usage(Turns::readiness).addListener((before, after) -> reviewPauses());
+  }
+
+  /** Returns whether turns must leave the hold's room alone, so that its end may let a job have one. */
+  private static boolean goesBeforeTurns(RoomHold hold) {
+    return switch (hold.rank()) {
+      case REQUEST, MISSING_PODS -> true;
+      case WAITING_JOB -> false;
+    };
   }
 
   /** Returns a value that changes when a pending pod loses a scheduling gate or gets a claim, or {@code null} if it has neither. */

@@ -9,7 +9,7 @@
  *       {@code Vacancies}. The package {@code accounting} has both, and a diagram of the states.
  *   <li>{@code VacancyMatcher} decides which vacancies are held, and for which pending pods. It has a {@code ReplicaPosition} for each
  *       position, and asks {@code ReplicaSizes} whether larger replicas need further places.
- *   <li>{@code ReplicaRoom} puts the held places into the {@code HeldRoom}, as a {@code JobRoom} that {@code isOfVacancies}.
+ *   <li>{@code ReplicaRoom} puts the held places into the {@code HeldRoom}, as a {@code JobRoom} with the reason {@code REPLICAS}.
  *       {@code JobHoldFilter} then rejects a pod that would take that room, unless {@code JobRoom.accessOf} exempts it or
  *       {@code Vacancies.accessOf} admits it, as it does the replacement. {@code JobRoomInQueues} keeps the quota.
  *   <li>The replacement gets or wins a node. {@code ReplicaHeirs} chooses the places that it fills, and steps 2 and 3 end their hold.

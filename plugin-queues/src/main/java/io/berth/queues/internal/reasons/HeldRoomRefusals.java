@@ -9,6 +9,7 @@ import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.WaitMessage;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The sentences about held room: the job's own, and that of other jobs. */
 public final class HeldRoomRefusals {
@@ -44,18 +45,23 @@ public final class HeldRoomRefusals {
     }
     boolean isNamed = first.namespace().equals(pod.namespace());
     String subject = job.view().job();
-    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS) {
-      return WaitMessage.HELD_FOR_REPLACEMENT.refusal(subject, isNamed ? subject : "the missing pods of " + STRANGER);
-    }
     String name = isNamed ? subject : STRANGER;
-    Instant expiry = job.awaitsNodesUntil();
-    if (expiry != null) {
-      return WaitMessage.HELD_FOR_NEW_NODES.refusal(subject, name, Figures.time(expiry)).endingAt(expiry);
-    }
-    Instant start = job.view().start();
+    return switch (job.reason()) {
+      case TURN, TURN_AT_LIMIT -> forTurn(subject, name, job.view().start());
+      case STARTING_NODES -> forStartingNodes(subject, name, job.awaitsNodesUntil());
+      case LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS, KEPT_PLACES ->
+          WaitMessage.HELD_FOR_REPLACEMENT.refusal(subject, isNamed ? subject : "the missing pods of " + STRANGER);
+    };
+  }
+
+  private static Refusal forTurn(String subject, String name, @Nullable Instant start) {
     return start == null
         ? WaitMessage.HELD_FOR_TURN.refusal(subject, name)
         : WaitMessage.HELD_FOR_TURN_WITH_START.refusal(subject, name, Figures.time(start)).endingAt(start);
+  }
+
+  private static Refusal forStartingNodes(String subject, String name, Instant expiry) {
+    return WaitMessage.HELD_FOR_NEW_NODES.refusal(subject, name, Figures.time(expiry)).endingAt(expiry);
   }
 
   static Refusal forWinner(PodInfo winner, PodInfo pod) {

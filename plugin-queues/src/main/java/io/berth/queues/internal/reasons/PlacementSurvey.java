@@ -224,7 +224,7 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private void holdChanged(RoomHold block, boolean inForce) {
     heldAgainstGangs.clear();
-    if (block.kind() != RoomHold.Kind.REQUEST) {
+    if (block.rank() != RoomHold.Rank.REQUEST) {
       return;
     }
     PodInfo winner = block.arriving().get(0).pod();

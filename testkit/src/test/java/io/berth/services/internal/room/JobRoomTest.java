@@ -27,7 +27,8 @@ class JobRoomTest {
 
   private JobRoom holdFor(PodFixture job, JobRoom.Access access) {
     var view = new JobHold("pod default/job", List.of(new RoomRequest.Placement(job.info(), "n1", false)), List.of(), null);
-    var hold = new JobRoom("Test", view, List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY), pod -> access);
+    var hold = new JobRoom(JobRoom.Reason.TURN, "Test", view, List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
+        pod -> access);
     held.put(null, hold);
     return hold;
   }

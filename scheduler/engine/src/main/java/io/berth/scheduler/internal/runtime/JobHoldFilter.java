@@ -7,7 +7,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
-import io.berth.services.internal.room.RoomHold;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,13 +32,20 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
     if (holds.isEmpty()) {
       return Status.SUCCESS;
     }
-    // The replacement of a lost member comes first, and cannot count on the pods that a waiting job awaits.
-    List<JobRoom> first = holds.stream().filter(hold -> hold.kind() == RoomHold.Kind.LOST_MEMBERS).toList();
+    List<JobRoom> first = holds.stream().filter(JobHoldFilter::startsBeforeWaitingJobs).toList();
     Status status = first.isEmpty() ? Status.SUCCESS : atStart(first, state.copy(), pod, node, filters);
     if (status.isSuccess() && first.size() < holds.size()) {
       status = atStart(holds, state.copy(), pod, node, filters);
     }
     return status.isRejected() ? room.roomRejection(holds, pod, status) : status;
+  }
+
+  /** The replacement of a lost member comes first, and cannot count on the pods that a waiting job awaits. */
+  private static boolean startsBeforeWaitingJobs(JobRoom hold) {
+    return switch (hold.rank()) {
+      case REQUEST, MISSING_PODS -> true;
+      case WAITING_JOB -> false;
+    };
   }
 
   /** A pod with a required affinity may depend on the pods that leave, so they stay in its picture. */

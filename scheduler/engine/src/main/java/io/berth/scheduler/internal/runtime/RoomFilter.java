@@ -141,7 +141,7 @@ public final class RoomFilter {
 
   Status domainRejection(RoomHold hold, PodInfo pod) {
     retryLater(List.of(hold), pod);
-    boolean isVolume = hold.kind() == RoomHold.Kind.REQUEST && held.rivalsForVolumesOf(pod).test(winnerOf(hold));
+    boolean isVolume = hold.rank() == RoomHold.Rank.REQUEST && held.rivalsForVolumesOf(pod).test(winnerOf(hold));
     String subject = isVolume ? "the pod's ReadWriteOncePod volume " : "their topology domain ";
     return Status.unresolvable("node(s) had " + subject + hold.purpose()).withPlugin(hold.plugin());
   }

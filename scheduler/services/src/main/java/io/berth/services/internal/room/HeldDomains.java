@@ -58,7 +58,7 @@ public final class HeldDomains {
   /** Returns the holds that close any domain, in their order of precedence. */
   private List<JobRoom> closingAmong(List<JobRoom> jobs) {
     return jobs.stream().filter(job -> job.arriving().stream().anyMatch(member -> closedKeys(member.pod(), job).findAny().isPresent()))
-        .sorted(Comparator.comparing(RoomHold::kind)).toList();
+        .sorted(Comparator.comparing(RoomHold::rank)).toList();
   }
 
   /** A preemptor's domains are held against the same priorities as its node. */
@@ -73,7 +73,7 @@ public final class HeldDomains {
   public @Nullable RoomHold holdOf(NodeInfo node) {
     for (Map.Entry<String, Map<String, RoomHold>> byKey : byKeyAndValue.entrySet()) {
       RoomHold hold = byKey.getValue().get(node.labels().get(byKey.getKey()));
-      if (hold != null && (hold.kind() == RoomHold.Kind.REQUEST || !node.name().equals(room.held().ownNode(pod)))) {
+      if (hold != null && (hold.rank() == RoomHold.Rank.REQUEST || !node.name().equals(room.held().ownNode(pod)))) {
         return hold;
       }
     }
@@ -83,7 +83,7 @@ public final class HeldDomains {
   /** Returns whether the hold can close a domain to a pod that has no rules of its own. */
   static boolean hasRules(RoomHold hold) {
     return hold.arriving().stream().map(RoomRequest.Placement::pod).anyMatch(pod -> pod.hasRequiredAntiAffinity()
-        || !pod.topologySpreadConstraints().isEmpty() || (hold.kind() == RoomHold.Kind.REQUEST && selectsItsOwnLabels(pod)));
+        || !pod.topologySpreadConstraints().isEmpty() || (hold.rank() == RoomHold.Rank.REQUEST && selectsItsOwnLabels(pod)));
   }
 
   /** Namespaces are not compared, since their labels may change while the hold lasts. */

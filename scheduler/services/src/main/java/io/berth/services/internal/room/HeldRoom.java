@@ -96,9 +96,12 @@ public final class HeldRoom {
     onGivenUp.accept(hold);
   }
 
-  /** Returns whether room is held for lost members, replicas or new nodes. */
+  /** Returns whether any hold ends by itself within minutes. A turn does not: it lasts while it makes progress. */
   public boolean hasExpiringHolds() {
-    return jobs.stream().anyMatch(job -> job.kind() == RoomHold.Kind.LOST_MEMBERS || job.awaitsNodesUntil() != null);
+    return jobs.stream().anyMatch(job -> switch (job.reason()) {
+      case STARTING_NODES, LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS, KEPT_PLACES -> true;
+      case TURN, TURN_AT_LIMIT -> false;
+    });
   }
 
   /** Returns whether no room is held. */
@@ -188,10 +191,18 @@ public final class HeldRoom {
 
   /** Listeners know one hold for each job, but a gang may have its turn beside its {@link KeptPlaces}. */
   private void announceOtherHoldOfJob(JobRoom ended) {
-    if (ended.isKeptAfterLoss || !room.keptPlaces.isEmpty()) {
-      jobs.stream().filter(other -> other.isKeptAfterLoss != ended.isKeptAfterLoss && other.view().job().equals(ended.view().job()))
+    if (sharesNameWithTurn(ended) || !room.keptPlaces.isEmpty()) {
+      jobs.stream().filter(other -> sharesNameWithTurn(other) != sharesNameWithTurn(ended) && other.view().job().equals(ended.view().job()))
           .forEach(other -> room.notify(listener -> listener.holdChosen(other.view())));
     }
+  }
+
+  /** Returns whether the hold is no turn, but listeners know it by the name that its job's turn would have. */
+  private static boolean sharesNameWithTurn(JobRoom hold) {
+    return switch (hold.reason()) {
+      case KEPT_PLACES -> true;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS -> false;
+    };
   }
 
   void add(RoomHold hold) {

@@ -1,5 +1,7 @@
 package io.berth.services.internal.room;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
@@ -23,23 +25,55 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a node of eight GPUs runs a pod with six, and is held for a member with four. The picture has four free GPUs, so a pod
  * with two may start now; a second one may follow when the six are free.
+ *
+ * <p>Each hold states its {@link Reason}. The class that creates a hold also decides who may pass it, and ends it.
  */
 public final class JobRoom implements RoomHold {
+  private final Reason reason;
   private final String plugin;
   private final JobHold view;
   private final Map<String, List<AllocationResult>> devices;
   private final Map<String, List<RoomRequest.Placement>> byNode;
   private final Set<String> vacating;
   private final Function<PodInfo, Access> access;
+  private final Audience audience;
+  private final BooleanSupplier hasReplicas;
+  private final @Nullable Instant awaitsNodesUntil;
   final Map<String, PodInfo> keptOut = new LinkedHashMap<>();
   /** The nodes from which those pods may have been kept, also by the holds that this one continues. */
   final Set<String> closedNodes = new LinkedHashSet<>();
   InQueues inQueues;
-  boolean isKeptAfterLoss;
-  private boolean isOfVacancies;
-  private @Nullable Instant awaitsNodesUntil;
-  private BooleanSupplier isForReplicas = () -> false;
-  private Audience audience = new Audience(this, Set.of());
+
+  /**
+   * The reason why room is held. Whatever depends on it is a switch without a default, so a new reason does not compile until it has a
+   * precedence, a message and a metric. {@code docs/architecture.md} lists who may pass each hold, and what ends it.
+   */
+  public enum Reason {
+    /** A waiting job is first in line, and collects nodes as their pods end. Created by {@code Turn}. */
+    TURN,
+    /** A job that its queue's limit blocks collects that limit, and no nodes. Created by {@code LimitTurn}. */
+    TURN_AT_LIMIT,
+    /** A waiting gang keeps its first new nodes while the others are starting. Created by {@code NewNodes}. */
+    STARTING_NODES,
+    /** A gang awaits the replacements of members that it has lost by accident. Created by {@code GangMemberHolds}. */
+    LOST_MEMBERS,
+    /** A job keeps its place in its team's line until its controller has replaced its pods. Created by {@code LostJobHolds}. */
+    LOST_JOB,
+    /** A service awaits the replacements of its replicas. Created by {@code ReplicaRoom}. */
+    REPLICAS,
+    /** A job has started with one pod, and has yet to create the others. Created by {@code LaterPods}. */
+    LATER_PODS,
+    /** A gang that has evicted has lost a node or a member, and keeps its other places while it searches. Created by {@code KeptPlaces}. */
+    KEPT_PLACES;
+
+    /** Returns whether such a hold has only stand-ins, and no pending pod. */
+    public boolean hasOnlyStandIns() {
+      return switch (this) {
+        case LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS -> true;
+        case TURN, TURN_AT_LIMIT, STARTING_NODES, KEPT_PLACES -> false;
+      };
+    }
+  }
 
   /**
    * Everything that decides which pods a hold admits. Holds with equal audiences treat all pods alike.
@@ -65,27 +99,84 @@ public final class JobRoom implements RoomHold {
    */
   public record InQueues(List<PodInfo> gone, Resources toCome) {}
 
+  /** The facts that only some reasons have. Without a shared audience, a hold has one of its own. */
+  private record Details(@Nullable Audience shared, BooleanSupplier hasReplicas, @Nullable Instant awaitsNodesUntil) {
+    static final Details NONE = new Details(null, () -> false, null);
+  }
+
   /**
-   * Creates a hold that is not in force yet.
+   * Creates a hold that is not in force yet. The holds for starting nodes, lost pods and replicas have their own factory methods.
    *
    * @param vacating the pods on the held nodes that are gone at the job's start
    * @param access may change the holds, by noticing a lost member
    */
-  public JobRoom(String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
+  public JobRoom(Reason reason, String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
       InQueues inQueues, Function<PodInfo, Access> access) {
+    this(reason, plugin, view, vacating, devices, inQueues, access, Details.NONE);
+  }
+
+  private JobRoom(Reason reason, String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
+      InQueues inQueues, Function<PodInfo, Access> access, Details details) {
+    this.reason = reason;
     this.plugin = plugin;
     this.view = view;
     this.devices = devices;
     this.inQueues = inQueues;
     this.access = access;
+    audience = details.shared != null ? details.shared : new Audience(this, Set.of());
+    hasReplicas = details.hasReplicas;
+    awaitsNodesUntil = details.awaitsNodesUntil;
     byNode = view.placements().stream().collect(Collectors.groupingBy(RoomRequest.Placement::node));
     view.placements().forEach(placement -> closedNodes.add(placement.node()));
     this.vacating = vacating.stream().map(PodInfo::uid).collect(Collectors.toSet());
   }
 
+  /** Returns a hold for {@link Reason#STARTING_NODES}. Its room is free already, so it awaits no pod. */
+  public static JobRoom ofStartingNodes(String plugin, JobHold view, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, Access> access, Instant expiry) {
+    return new JobRoom(Reason.STARTING_NODES, plugin, view, List.of(), devices, new InQueues(List.of(), Resources.EMPTY), access,
+        new Details(null, () -> false, expiry));
+  }
+
+  /**
+   * Returns a hold for {@link Reason#LOST_MEMBERS}.
+   *
+   * @param hasReplicas returns whether a lost member is also a replica whose place is held just now
+   */
+  public static JobRoom ofLostMembers(String plugin, String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, Access> access, BooleanSupplier hasReplicas) {
+    return ofLostPods(Reason.LOST_MEMBERS, plugin, job, lost, devices, access, new Details(null, hasReplicas, null));
+  }
+
+  /** Returns a hold for {@link Reason#LOST_JOB}. */
+  public static JobRoom ofLostJob(String plugin, String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, Access> access) {
+    return ofLostPods(Reason.LOST_JOB, plugin, job, lost, devices, access, Details.NONE);
+  }
+
+  /** Returns a hold for {@link Reason#REPLICAS}. Such holds are many, so those with equal rules share an audience. */
+  public static JobRoom ofReplicas(String plugin, String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, Access> access, Audience shared) {
+    return ofLostPods(Reason.REPLICAS, plugin, job, lost, devices, access, new Details(shared, () -> false, null));
+  }
+
+  /** Returns a hold in which lost pods stand in for their replacements. */
+  private static JobRoom ofLostPods(Reason reason, String plugin, String job, List<PodInfo> lost,
+      Map<String, List<AllocationResult>> devices, Function<PodInfo, Access> access, Details details) {
+    var view = new JobHold(job, lost.stream().map(pod -> new RoomRequest.Placement(pod, pod.nodeName(), true)).toList(), lost, null);
+    return new JobRoom(reason, plugin, view, lost, devices, new InQueues(lost, Resources.EMPTY), access, details);
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+
   @Override
-  public Kind kind() {
-    return isKeptAfterLoss || arriving().get(0).standIn() ? Kind.LOST_MEMBERS : Kind.TURN;
+  public Rank rank() {
+    return switch (reason) {
+      case LOST_MEMBERS, LOST_JOB, REPLICAS, LATER_PODS, KEPT_PLACES -> Rank.MISSING_PODS;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES -> Rank.WAITING_JOB;
+    };
   }
 
   @Override
@@ -110,41 +201,22 @@ public final class JobRoom implements RoomHold {
     }
   }
 
-  /** Lets the hold go before the winners without victims on its nodes while it keeps a replica's room, as a gang's hold may too. */
-  public JobRoom forReplicasWhile(BooleanSupplier condition) {
-    isForReplicas = condition;
-    return this;
-  }
-
-  /** Marks the hold as that of a service's vacancies, before it is in force. Any other hold has an audience of its own. */
-  public JobRoom ofVacancies(Audience shared) {
-    isOfVacancies = true;
-    audience = shared;
-    return this;
-  }
-
-  /** Returns whether the hold keeps the places of a service's replicas, and not those of a gang. Both are {@code LOST_MEMBERS}. */
-  public boolean isOfVacancies() {
-    return isOfVacancies;
-  }
-
   public Audience audience() {
     return audience;
   }
 
-  /** Marks the hold as that of a gang whose other nodes are starting. */
-  public JobRoom awaitingNodesUntil(Instant expiry) {
-    awaitsNodesUntil = expiry;
-    return this;
+  /** Returns when a hold for {@link Reason#STARTING_NODES} expires. Call it for no other hold. */
+  public Instant awaitsNodesUntil() {
+    return requireNonNull(awaitsNodesUntil, "only a hold from ofStartingNodes awaits nodes");
   }
 
-  /** Returns when such a hold expires, or {@code null} for any other. */
-  public @Nullable Instant awaitsNodesUntil() {
-    return awaitsNodesUntil;
-  }
-
+  /** Returns whether the hold keeps a replica's room. It then goes before the winners without victims on its nodes. */
   boolean isForReplicas() {
-    return isForReplicas.getAsBoolean();
+    return switch (reason) {
+      case REPLICAS -> true;
+      case LOST_MEMBERS -> hasReplicas.getAsBoolean();
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, LOST_JOB, LATER_PODS, KEPT_PLACES -> false;
+    };
   }
 
   boolean isReplacement(PodInfo pod) {

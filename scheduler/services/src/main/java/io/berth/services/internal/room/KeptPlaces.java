@@ -76,10 +76,9 @@ final class KeptPlaces {
         places.stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), present, null);
     int openAbove = lost.isExclusive() ? Integer.MAX_VALUE : Math.max(lost.heldUpTo, places.get(0).priority());
     Predicate<PodInfo> outranks = pod -> pod.priority() > openAbove && !lost.isClosedToQueueOf(pod);
-    hold =
-        new JobRoom(lost.request().plugin(), view, present, room.held().devicesOf(places), new JobRoom.InQueues(present, Resources.EMPTY),
-            pod -> isFor(pod) || outranks.test(pod) ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
-    hold.isKeptAfterLoss = true;
+    hold = new JobRoom(JobRoom.Reason.KEPT_PLACES, lost.request().plugin(), view, present, room.held().devicesOf(places),
+        new JobRoom.InQueues(present, Resources.EMPTY),
+        pod -> isFor(pod) || outranks.test(pod) ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
   }
 
   boolean isFor(PodInfo pod) {

@@ -97,8 +97,8 @@ final class OpenReservation implements Reservation {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.REQUEST;
+    public Rank rank() {
+      return Rank.REQUEST;
     }
 
     @Override

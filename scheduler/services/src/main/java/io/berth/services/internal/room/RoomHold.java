@@ -6,17 +6,17 @@ import java.util.List;
 
 /** An entry of the {@link HeldRoom}: room for pods that have no node yet. Compared by identity. */
 public sealed interface RoomHold permits OpenReservation.Slot, JobRoom {
-  /** The reasons for which room is held, in their order of precedence. */
-  enum Kind {
+  /** The ranks of holds, declared in their order of precedence. That of a {@link JobRoom} follows from its {@link JobRoom.Reason}. */
+  enum Rank {
     /** For one winner of a preemption, reclaim or plan. */
     REQUEST,
-    /** For a gang that has lost members or a node, for the replicas of a service, or for the pods that a job creates after its start. */
-    LOST_MEMBERS,
+    /** For the missing pods of a workload that runs, or that has already evicted for them. */
+    MISSING_PODS,
     /** For a waiting job, as the room comes free. */
-    TURN
+    WAITING_JOB
   }
 
-  Kind kind();
+  Rank rank();
 
   /** Returns the name of the plugin that has chosen the room. */
   String plugin();

@@ -190,8 +190,10 @@ public final class RoomPrecedence {
 
   /** Returns whether the pod may use a job's room in the present search. */
   public JobRoom.Access accessTo(JobRoom job, PodInfo pod) {
-    boolean isIgnored =
-        held.view().assumes(Assumption.EMPTY_CLUSTER) || (held.view().assumes(Assumption.NO_TURNS) && job.kind() == RoomHold.Kind.TURN);
+    boolean isIgnored = held.view().assumes(Assumption.EMPTY_CLUSTER) || switch (job.rank()) {
+      case WAITING_JOB -> held.view().assumes(Assumption.NO_TURNS);
+      case REQUEST, MISSING_PODS -> false;
+    };
     return isIgnored ? JobRoom.Access.OPEN : job.accessOf(pod);
   }
 
