@@ -63,18 +63,19 @@ public final class RoomPrecedence {
   boolean excludes(OpenReservation.Slot slot, PodInfo pod, boolean searching) {
     OpenReservation.Slot own = room.slotOf(pod);
     if (pod.isSystemCritical() || slot.isResize() || (own != null && own.reservation.equals(slot.reservation))) {
-      return false;
+      return false; // rule 1
     }
     if (searching && (!held.view().assumes(Assumption.LOWER_PREEMPTORS_YIELD) || slot.reservation.isExclusive())) {
-      return true;
+      return true; // rule 2
     }
     boolean isOnSameNode = own != null && own.placement.node().equals(slot.placement.node());
     if (own != null && goesFirst(own, slot) && isOnSameNode) {
-      return false;
+      return false; // rule 3, for a preemptor
     }
     if (own != null && own.reservation.isExclusive() && (goesFirst(slot, own) || !isOnSameNode)) {
-      return true;
+      return true; // rule 3, for the winner of a reclaim or plan
     }
+    // Rules 4 and 5.
     return slot.reservation.isExclusive() || (held.isRaised(slot) && pod.priority() <= slot.reservation.heldUpTo)
         || (outranksFromOtherQueue(slot, pod) && !(own != null && isOnSameNode && isFree(own)));
   }
