@@ -53,6 +53,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transitions of a claim nomination, as drawn in the package's documentation. For the scheduler's thread.
  *
+ * <p>A nominated pod has a <em>hold</em>: the devices that it will get once its victims' claims are released. The hold passes these steps:
+ *
+ * <ol>
+ *   <li>{@link #prepareNomination} chooses the devices, and records the victims' claims that the pod will wait for.
+ *   <li>{@link #addNomination} puts the hold in force. While those claims settle, {@link #podEligibleToPreempt} forbids further victims.
+ *   <li>The devices are chosen again if the choice is outdated: another pod has taken them, the pod asks for more, or one of its claims
+ *       loses its allocation. See {@link #renewHold(PodInfo, Supplier)} and its callers.
+ *   <li>{@link #removeNomination} ends the hold. If the pod was assumed, {@link #reserveEnded} wakes the pods that were kept out.
+ * </ol>
+ *
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/nominationextensions.go and victimextensions.go, v1.38.0-rc.0.
  */
 final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPlugin {
@@ -94,22 +104,30 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     return PluginName.DYNAMIC_RESOURCES;
   }
 
-  /** Victims' claims are recorded already here: an unbound victim is unreserved before its eviction is reported. */
   @Override
   public @Nullable Object prepareNomination(CycleState cycle, PodInfo pod, String nodeName, List<PodInfo> victims) {
     Simulation start = cycle.find(Simulation.KEY);
     NodeInfo node = handle.snapshot().node(nodeName);
+
+    // 1. Find all victims. Those that an earlier scheduler has evicted before their binding show in no request.
     List<PodInfo> unbound = start != null && node != null && isResumed(pod) ? unboundVictims(start, pod, node, victims) : List.of();
     List<PodInfo> leaving = Stream.concat(victims.stream(), unbound.stream()).toList();
     boolean preemptsInCycle = !victims.isEmpty() && !room.isManaged(pod) && !isResumed(pod);
+
+    // 2. Choose the devices. A new request must not count on those that another winner is going to take.
     if (room.isOpeningFor(pod)) {
       renewOtherHolds(pod, nodeName);
     }
     Prepared prepared = computeHold(start, pod, node, leaving);
-    if (prepared.lacksDevices() && (room.isOpeningFor(pod) || preemptsInCycle) && !isLeftToOrderOfPlan(requireNonNull(prepared.hold))) {
+
+    // 3. Without devices, evictions would be in vain. Any other nomination costs nothing more, and stays.
+    boolean isAboutToEvict = room.isOpeningFor(pod) || preemptsInCycle;
+    if (prepared.lacksDevices() && isAboutToEvict && !isLeftToOrderOfPlan(requireNonNull(prepared.hold))) {
       return new RefusedNomination(
           "no devices can be held for pod " + pod.key() + " on node " + nodeName + ", so no pod is evicted for it");
     }
+
+    // 4. Record the victims' claims already here: an unbound victim is unreserved before its eviction is reported.
     List<ClaimInfo> own = devices.release().namedBy(pod).toList();
     recordClaims(leaving, nodeName, pod.uid(), claim -> !own.contains(claim), prepared.released);
     for (PodInfo victim : unbound) {
@@ -124,8 +142,10 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
    */
   private boolean isLeftToOrderOfPlan(ClaimNomination hold) {
     Reservation request = handle.room().reservationOf(hold.pod());
-    return request != null && request.request().cause().isPlan() && request.placements().stream()
-        .flatMap(sibling -> Stream.ofNullable(holds.find(sibling.pod().uid(), hold.node())))
+    if (request == null || !request.request().cause().isPlan()) {
+      return false;
+    }
+    return request.placements().stream().flatMap(sibling -> Stream.ofNullable(holds.find(sibling.pod().uid(), hold.node())))
         .anyMatch(other -> NominatedDevices.hasDevices(other) && !specsOf(other).equals(specsOf(hold)));
   }
 
@@ -174,9 +194,9 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   private List<PodInfo> unboundVictims(Simulation start, PodInfo pod, NodeInfo node, List<PodInfo> victims) {
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     List<PodInfo> candidates = handle.nominator().nominatedPodsForNode(node.name()).stream().map(other -> other.withNodeName(node.name()))
-        .filter(other -> !devices.release().heldBy(other).isEmpty() && rules.rankOf(other).priority() < rules.rankOf(pod).priority())
-        .filter(other -> !pod.neverPreempts() && rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
+        .filter(other -> !devices.release().heldBy(other).isEmpty() && mayPreempt(pod, other, node, rules))
         .sorted(Comparator.comparing(rules::rankOf, VictimRank.MOST_IMPORTANT_FIRST.reversed())).toList();
+    // Take as few as are needed, the least important first.
     for (int count = 0; count <= candidates.size(); count++) {
       List<PodInfo> taken = candidates.subList(0, count);
       if (NominatedDevices.hasDevices(computeHold(start, pod, node, Stream.concat(victims.stream(), taken.stream()).toList()).hold)) {
@@ -184,6 +204,11 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       }
     }
     return List.of();
+  }
+
+  private static boolean mayPreempt(PodInfo pod, PodInfo other, NodeInfo node, VictimRules rules) {
+    return rules.rankOf(other).priority() < rules.rankOf(pod).priority() && !pod.neverPreempts()
+        && rules.mayEvict(other, node) instanceof PreemptionEligibility.Eligible;
   }
 
   /**
@@ -201,11 +226,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     }
   }
 
-  /**
-   * A preemption counts only on claims whose devices all belong to the node. The trial of a reclaim, a plan or a gang frees every claim,
-   * such as one with a device that has failed and is no longer published. So the others are freed too if the pod needs them.
-   * Devices of several nodes are chosen as in that trial: without the victims on all nodes, and beside the holds of the earlier siblings.
-   */
+  /** Chooses the devices that the pod gets on the node once the victims have gone. It makes up to three searches, and changes nothing. */
   private Prepared computeHold(@Nullable Simulation start, PodInfo pod, @Nullable NodeInfo node, List<PodInfo> victims) {
     if (start == null || node == null || !devices.release().takesPart(pod)) {
       return new Prepared(null, Set.of());
@@ -213,25 +234,41 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     List<PodInfo> onAnyNode = wide.victimsOf(pod);
     List<ClaimInfo> lapsing =
         start.demand().claims().stream().filter(claim -> claim.isAllocated() && lapses(claim, leavingFor(pod, victims))).toList();
-    Stream<ClaimInfo> named = start.demand().claims().stream().filter(claim -> !claim.isAllocated() || lapsing.contains(claim))
-        .filter(claim -> holds.holders(claim.uid()).noneMatch(holder -> wide.areSiblings(holder, pod)));
-    List<ClaimInfo> claims = Stream.concat(named, Stream.ofNullable(start.demand().extendedResourcesOn().apply(node))).toList();
+    List<ClaimInfo> claims = claimsThatNeedDevices(start.demand(), pod, node, lapsing);
     List<ClaimToAllocate> wanting = claims.stream().map(claim -> claim.toAllocate(devices.allocator())).toList();
     List<PodInfo> nominated =
         handle.nominator().nominatedPodsForNode(node.name()).stream().filter(other -> handle.room().isHeldAgainst(other, pod)).toList();
     if (claims.isEmpty()) {
       return new Prepared(new ClaimNomination(pod, node.name(), claims, null), Set.of());
     }
+
+    // Devices of several nodes are chosen as in the trial that has found the victims: without the victims on all nodes, and beside the
+    // holds of the earlier siblings.
     Simulation freed = simulator.without(Stream.concat(victims.stream(), onAnyNode.stream()).toList(), searching(start), node.name());
     simulator.releaseNonLocalClaims(freed, onAnyNode, node.name());
     lapsing.forEach(claim -> freed.setReleased(claim.uid(), requireNonNull(claim.allocation()).taken(), true));
     wide.ofSiblings(pod).forEach(freed::take);
+
+    // 1. A preemption counts only on claims whose devices all belong to the node.
     Allocated found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
+
+    // 2. The trial of a reclaim, a plan or a gang frees every claim, such as one with a device that has failed and is no longer
+    // published. So the others are freed too if the pod needs them.
     if (found == null && simulator.releaseNonLocalClaims(freed, victims, node.name())) {
       found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
     }
+
+    // 3. The earlier members of a gang may have got devices that leave none for this one.
     var hold = new ClaimNomination(pod, node.name(), claims, found);
     return found == null ? joinMembers(hold, nominated, freed, node) : new Prepared(hold, freed.releasedClaims());
+  }
+
+  /** Returns the pod's claims that have no allocation or will lose it, unless a sibling holds devices for them already. */
+  private List<ClaimInfo> claimsThatNeedDevices(PodDemand demand, PodInfo pod, NodeInfo node, List<ClaimInfo> lapsing) {
+    ClaimInfo forExtendedResources = demand.extendedResourcesOn().apply(node);
+    Stream<ClaimInfo> named = demand.claims().stream().filter(claim -> !claim.isAllocated() || lapsing.contains(claim))
+        .filter(claim -> holds.holders(claim.uid()).noneMatch(holder -> wide.areSiblings(holder, pod)));
+    return Stream.concat(named, Stream.ofNullable(forExtendedResources)).toList();
   }
 
   /**
@@ -246,6 +283,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     if (members.isEmpty()) {
       return new Prepared(lacking, Set.of());
     }
+
+    // Give back what the members hold, except what a member on another node relies on, and search for all the rest at once.
     Map<String, ClaimDevices> byClaim = sharedWithOtherNodes(members, pod, node.name());
     members.forEach(member -> giveBack(member, byClaim.keySet(), freed));
     List<ClaimNomination> all = Stream.concat(members.stream(), Stream.of(lacking)).toList();
@@ -257,6 +296,8 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     if (found == null) {
       return new Prepared(lacking, Set.of());
     }
+
+    // Divide the result into one hold for each member. That of the pod comes last.
     ClaimDevices.of(found).forEach(result -> byClaim.put(anew.get(result.index()).uid(), result));
     List<ClaimNomination> renewed = new ArrayList<>();
     for (ClaimNomination member : all) {
@@ -303,38 +344,47 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
 
   /** Returns whether an allocated claim of the preemptor will be deallocated, because all pods that use it are leaving or gone. */
   private boolean lapses(ClaimInfo claim, List<PodInfo> victims) {
-    return claim.isAllocated() && !claim.reservedFor().isEmpty() && claim.reservedFor().stream().allMatch(consumer -> {
-      PodInfo user = devices.release().known(claim, consumer);
-      return ClaimInfo.isPod(consumer) && (user == null || handle.room().isLeaving(user)
-          || victims.stream().anyMatch(victim -> victim.uid().equals(user.uid())));
-    });
+    return claim.isAllocated() && !claim.reservedFor().isEmpty() && claim.reservedFor().stream()
+        .allMatch(consumer -> ClaimInfo.isPod(consumer) && isLeavingOrGone(devices.release().known(claim, consumer), victims));
+  }
+
+  private boolean isLeavingOrGone(@Nullable PodInfo user, List<PodInfo> victims) {
+    return user == null || handle.room().isLeaving(user) || victims.stream().anyMatch(victim -> victim.uid().equals(user.uid()));
   }
 
   /**
    * Returns whether the pod must wait for the allocation that is held for a claim which has none, or {@link #lapses}. Another pod would keep the
-   * old one alive, or make one elsewhere, where the holder may not fit. Once the claim's users are gone, the holder itself would race the claim
-   * controller, and could lose its hold.
+   * old one alive, or make one elsewhere, where the holder may not fit. The first rule that applies decides.
    */
   boolean isHeldAnew(ClaimInfo claim, PodInfo pod) {
+    // 1. There is nothing to wait for if no allocation is held, or the present one lasts.
     List<PodInfo> holders = holds.holdersOfNextAllocation(claim);
     if (holders.isEmpty() || (claim.isAllocated() && !lapses(claim, List.of()))) {
       return false;
     }
+
+    // 2. A holder of higher priority chooses the claim's node, even if the pod has a hold of its own.
     if (holders.stream().anyMatch(holder -> outranks(holder, pod))) {
       return true;
     }
+
+    // 3. The holder and its siblings wait only once the claim's users are gone. They would race the claim controller, and could lose
+    // their hold.
     if (holders.stream().anyMatch(holder -> holder.uid().equals(pod.uid()) || wide.areSiblings(holder, pod))) {
       return claim.isAllocated() && claim.reservedFor().stream().allMatch(consumer -> devices.release().known(claim, consumer) == null);
     }
+
+    // 4. Two pods with holds of their own must not wait for each other.
     if (!claim.isAllocated() && hasHold(pod)) {
-      return false; // two pods with holds of their own must not wait for each other
+      return false;
     }
+
+    // 5. Any other pod waits for the holders whose room is held against it. The end of a lower nomination would not wake it by itself.
     List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
     ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> retries.retryAfter(holder, pod));
     return !ahead.isEmpty();
   }
 
-  /** Such a holder chooses the claim's node even if the pod has a hold of its own. */
   private boolean outranks(PodInfo holder, PodInfo pod) {
     return holder.priority() > pod.priority() && !wide.areSiblings(holder, pod) && !handle.room().isHeldAgainst(pod, holder);
   }
@@ -359,16 +409,21 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     NodeInfo info = handle.snapshot().node(node);
-    List<PodInfo> leaving = room.leavingFor(pod).stream().filter(other -> other.nodeName().equals(node))
-        .filter(other -> info == null || info.pod(other.uid()) == null || room.isVictim(other)).toList();
+    List<PodInfo> leaving = room.leavingFor(pod).stream().filter(other -> other.nodeName().equals(node) && !isBack(other, info)).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
-    if (prepared.lacksDevices() && info != null && room.isManaged(pod)) { // a preemptor that took its devices has left those of its victims
+    // A preemptor that has taken the pod's devices leaves those of its own victims. Only a managed winner cannot search for them itself.
+    if (prepared.lacksDevices() && info != null && room.isManaged(pod)) {
       List<PodInfo> all = Stream.concat(leaving.stream(), info.pods().stream().filter(room::isVictim)).toList();
       prepared = computeHold(new Simulation(demand.get()), pod, info, all);
     }
     if (NominatedDevices.hasDevices(prepared.hold)) {
       addNomination(pod, node, prepared);
     }
+  }
+
+  /** Returns whether a former victim is on the node and stays there, so that its devices will not come free. */
+  private boolean isBack(PodInfo victim, @Nullable NodeInfo node) {
+    return node != null && node.pod(victim.uid()) != null && !room.isVictim(victim);
   }
 
   private void renewHold(ClaimNomination hold) {
@@ -425,23 +480,33 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   @Override
   public void assumeVictim(PodInfo victim) {
     String node = victim.nodeName();
-    if (devices.release().mayHoldClaims(victim) && (handle.pod(victim.key()) == null || devices.release().isBound(victim))) {
-      List<ClaimInfo> kept = handle.nominator().nominatedPodsForNode(node).stream().flatMap(devices.release()::namedBy).toList();
-      recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim),
-          Set.of());
-      if (!Collections.disjoint(kept, devices.release().heldBy(victim))) {
-        handle.nominator().nominatedPodsForNode(node).forEach(pod -> holdLapsingClaims(pod, node));
-      }
+    if (!devices.release().mayHoldClaims(victim) || isPendingAgain(victim)) {
+      return;
     }
+    List<ClaimInfo> kept = handle.nominator().nominatedPodsForNode(node).stream().flatMap(devices.release()::namedBy).toList();
+    recordClaims(List.of(victim), node, victim.uid(), claim -> !victimClaims.isSettling(node, claim.uid()) && !kept.contains(claim),
+        Set.of());
+    if (!Collections.disjoint(kept, devices.release().heldBy(victim))) {
+      handle.nominator().nominatedPodsForNode(node).forEach(pod -> holdLapsingClaims(pod, node));
+    }
+  }
+
+  /** Returns whether the victim was taken back before its binding. {@link #prepareNomination} has recorded its claims in time. */
+  private boolean isPendingAgain(PodInfo victim) {
+    return handle.pod(victim.key()) != null && !devices.release().isBound(victim);
   }
 
   /** Renews the hold of a pod that counts on a claim whose last user is now evicted for another pod. */
   private void holdLapsingClaims(PodInfo pod, String node) {
     ClaimNomination hold = holds.find(pod.uid(), node);
     List<ClaimInfo> named = devices.release().namedBy(pod).toList();
-    if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && holds.holders(claim.uid()).findAny().isEmpty())) {
+    if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && hasNoHolder(claim))) {
       renewHold(hold);
     }
+  }
+
+  private boolean hasNoHolder(ClaimInfo claim) {
+    return holds.holders(claim.uid()).findAny().isEmpty();
   }
 
   /**
@@ -453,8 +518,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     for (ClaimNomination hold : holdsWithinReachOf(requireNonNull(before.allocation()))) {
-      if (room.isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
-          && holds.holders(before.uid()).findAny().isEmpty()) {
+      if (room.isManaged(hold.pod()) && isClaimOf(hold.pod(), before) && hasNoHolder(before)) {
         renewHold(hold);
       }
     }
@@ -517,11 +581,13 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     if (hold == null) {
       return;
     }
+    // Its devices may go to a nominee that has none.
     if (reason != NominationLoss.BOUND && !overbookedOn(nodeName).isEmpty()) {
       // Deferred, because the current task may still add a hold that was prepared with the same devices.
       handle.schedulingExecutor().execute(() -> overbookedOn(nodeName).forEach(this::renewHold));
     }
     victimClaims.settling(nodeName).forEach(wakeUps::claimUsable);
+    // An assumed pod is about to reserve devices, and only then is it known which of the held ones stay free.
     if (reason == NominationLoss.BOUND && !devices.release().isBound(pod)) {
       reserving.put(pod.uid(), hold);
     } else {

@@ -1,5 +1,7 @@
 package io.berth.queues.internal.backfill;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +35,21 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. Each change
  * replaces a hold, so the nodes of a large service are divided into parts with holds of their own.
+ *
+ * <p>{@link ReplicaHolds} decides which vacancies are held and for how long, and {@link Vacancies#accessOf} who may pass. This class makes
+ * the holds follow those decisions. For each place of a part, the first rule that applies decides:
+ *
+ * <ol>
+ *   <li>A place that is filled, needless or given up is in no hold.
+ *   <li>A place whose node is of no use is in the part's hold for quota, which only the queues see.
+ *   <li>A place that its gang holds as a lost member is left to {@link GangMemberHolds}, or queues would count it twice.
+ *   <li>Any other place is in the part's hold on nodes, with its devices and its quota.
+ * </ol>
  */
 final class ReplicaRoom {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -50,8 +64,11 @@ final class ReplicaRoom {
   private final Vacancies vacancies;
   private final GangMemberHolds memberHolds;
   private final Map<String, Parts> partsByService = new HashMap<>();
+  /** The holds on nodes, by the name of their part. */
   private final Map<String, JobRoom> byPart = new HashMap<>();
+  /** The holds for quota without a node, by the name of their part. */
   private final Map<String, JobRoom> quotaByPart = new HashMap<>();
+  /** The parts whose kept-out pods are due for a retry. */
   private final Batch changedParts;
 
   /** The parts of one service. A node stays in its part as long as the service has a vacancy there. */
@@ -90,8 +107,13 @@ final class ReplicaRoom {
 
   /** The quota that a gang's hold keeps follows its places. What an heir has got stays with it when the place is removed. */
   private void recountHoldsOfGangs(Collection<Vacancy> places) {
-    places.stream().filter(each -> each.heir() == null || vacancies.contains(each)).flatMap(each -> memberHolds.holdOf(each.pod()).stream())
-        .distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
+    Set<JobRoom> recounted = new HashSet<>();
+    for (Vacancy place : places) {
+      boolean isSettledByHeir = place.heir() != null && !vacancies.contains(place);
+      if (!isSettledByHeir) {
+        memberHolds.holdOf(place.pod()).filter(recounted::add).ifPresent(ofGang -> queues.holdInQueues(ofGang, true));
+      }
+    }
   }
 
   private void dropUnusedNodes(Part part) {
@@ -107,6 +129,7 @@ final class ReplicaRoom {
     return vacancies.on(node).stream().filter(each -> each.replica.service().equals(part.service));
   }
 
+  /** Returns the part of the place's node. A new node joins the first part with space, or begins another if all are full. */
   private Part partOf(Vacancy place) {
     String service = place.replica.service();
     Parts parts = partsByService.computeIfAbsent(service, _ -> new Parts(new HashMap<>(), new ArrayList<>()));
@@ -120,20 +143,22 @@ final class ReplicaRoom {
     });
   }
 
-  /** Leaves out the room that a gang holds already, or queues would count it twice. */
   private void updatePart(Part part) {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
-    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && memberHolds.holdOf(each.pod()).isEmpty()).toList());
+    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && !isHeldByGang(each)).toList());
+  }
+
+  private boolean isHeldByGang(Vacancy place) {
+    return memberHolds.holdOf(place.pod()).isPresent();
   }
 
   /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
   private void holdQuota(String part, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
     JobRoom earlier = quotaByPart.get(part);
-    List<PodInfo> before = earlier == null ? List.of() : earlier.view().awaited();
-    if (pods.equals(before)) {
+    if (pods.equals(podsOf(earlier))) {
       return;
     }
     if (earlier != null) {
@@ -141,8 +166,7 @@ final class ReplicaRoom {
       queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = JobRoom.ofReplicas(PluginNames.BACKFILL, "a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held),
-          vacancies.audienceOf(held));
+      JobRoom room = roomOf(part, held, pods, Map.of(), pod -> vacancies.accessOf(pod, held));
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
@@ -152,28 +176,44 @@ final class ReplicaRoom {
   private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
     JobRoom earlier = byPart.get(part);
-    if (earlier != null && held.isEmpty()) {
+    if (pods.equals(podsOf(earlier))) {
+      return;
+    }
+    if (held.isEmpty()) {
       byPart.remove(part);
-      heldRoom.end(earlier, whyEnded(earlier));
-      storedState.changed();
-    } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
-      JobRoom room = JobRoom.ofReplicas(PluginNames.BACKFILL, "a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held),
-          vacancies.audienceOf(held));
-      byPart.put(part, room);
-      if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
-        heldRoom.putWithoutRetry(earlier, room);
-        changedParts.add(part);
-      } else {
-        heldRoom.put(earlier, room);
-      }
-      storedState.changed();
+      heldRoom.end(requireNonNull(earlier), whyEnded(podsOf(earlier)));
+    } else {
+      replace(part, earlier, roomOf(part, held, pods, devicesOf(all, held), vacancies.accessTo(held)));
+    }
+    storedState.changed();
+  }
+
+  /** If a place has come free, the pods that were kept out are retried at once. Other changes are many, and share one retry. */
+  private void replace(String part, @Nullable JobRoom earlier, JobRoom room) {
+    byPart.put(part, room);
+    if (earlier != null && podsOf(earlier).stream().allMatch(this::staysTaken)) {
+      heldRoom.putWithoutRetry(earlier, room);
+      changedParts.add(part);
+    } else {
+      heldRoom.put(earlier, room);
     }
   }
 
-  private String whyEnded(JobRoom hold) {
-    return hold.view().awaited().stream().map(this::fateOf).distinct().collect(Collectors.joining("; "));
+  private JobRoom roomOf(String part, List<Vacancy> held, List<PodInfo> standIns, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, JobRoom.Access> access) {
+    return JobRoom.ofReplicas(PluginNames.BACKFILL, "a replica of " + part, standIns, devices, access, vacancies.audienceOf(held));
   }
 
+  /** Returns the old pods whose places the hold keeps. */
+  private static List<PodInfo> podsOf(@Nullable JobRoom hold) {
+    return hold == null ? List.of() : hold.view().awaited();
+  }
+
+  private String whyEnded(List<PodInfo> oldPods) {
+    return oldPods.stream().map(this::fateOf).distinct().collect(Collectors.joining("; "));
+  }
+
+  /** Returns in words why an old pod's place has left the hold. */
   private String fateOf(PodInfo old) {
     Vacancy place = vacancies.leftBy(old);
     if (place == null) {
@@ -193,7 +233,7 @@ final class ReplicaRoom {
     parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(retries::retryKeptOut);
   }
 
-  /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
+  /** Returns whether an old pod's place is still held, or filled by a pod of its size. */
   private boolean staysTaken(PodInfo old) {
     Vacancy place = vacancies.leftBy(old);
     if (place == null || !place.pod().nodeName().equals(old.nodeName())) {
@@ -226,16 +266,31 @@ final class ReplicaRoom {
         .without(queues.ended().all());
     Collection<List<Vacancy>> byPosition =
         places.stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList())).values();
-    return view.trial(handle,
-        trial -> byPosition.stream().flatMap(same -> uselessTo(replacements.apply(same.get(0)), same, trial)).collect(Collectors.toSet()));
+    return view.trial(handle, trial -> {
+      Set<Vacancy> useless = new HashSet<>();
+      for (List<Vacancy> same : byPosition) {
+        Set<String> usable = usableNodes(replacements.apply(same.get(0)), same, trial);
+        same.stream().filter(place -> !usable.contains(place.pod().nodeName())).forEach(useless::add);
+      }
+      return useless;
+    });
   }
 
-  private Stream<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places, Trial trial) {
+  /** Returns the nodes of these places that still exist, and that one of the pending pods may fit as a replacement. */
+  private Set<String> usableNodes(List<PodInfo> pending, List<Vacancy> places, Trial trial) {
     List<String> nodes = places.stream().map(each -> each.pod().nodeName()).distinct().toList();
-    Set<String> usable = replacements.stream().filter(vacancies::isReplacement).flatMap(pod -> trial.fits(pod, nodes).entrySet().stream())
-        .filter(node -> trial.snapshot().node(node.getKey()) != null && mayFit(node.getValue())).map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
-    return places.stream().filter(each -> !usable.contains(each.pod().nodeName()));
+    Set<String> usable = new HashSet<>();
+    for (PodInfo pod : pending) {
+      if (!vacancies.isReplacement(pod)) {
+        continue;
+      }
+      trial.fits(pod, nodes).forEach((node, status) -> {
+        if (trial.snapshot().node(node) != null && mayFit(status)) {
+          usable.add(node);
+        }
+      });
+    }
+    return usable;
   }
 
   /** A spread constraint or an affinity may admit the pod once its siblings run. */

@@ -32,11 +32,11 @@ import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -57,9 +57,18 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The hold of the job whose turn it is. Each review chooses its room anew. It makes progress when a pod ends that it has awaited from the
- * beginning, or when it awaits fewer pods than ever. While its known start is no later than the first one, the end of any awaited pod counts.
- * Pods that fill in or pass the hold cannot prolong it for ever in any of these ways.
+ * The hold of the job whose turn it is. It keeps the room that comes free soonest, until the job can start there. {@link Turns} gives a
+ * job its turn, and ends it when the job no longer waits or another goes before it. This class makes two decisions: {@link #renew} chooses
+ * the room anew at each review or gives the turn up, and {@link AccessRules} decides who may pass the hold.
+ *
+ * <p>A turn expires unless it makes <em>progress</em>, in one of three ways. Pods that fill in or pass the hold cannot prolong it for ever
+ * in any of them.
+ *
+ * <ul>
+ *   <li>A pod ends that the turn has awaited from the beginning.
+ *   <li>The turn awaits fewer pods than ever, or none any more.
+ *   <li>Any awaited pod ends, while the job's known start is no later than the first one.
+ * </ul>
  *
  * <p>A hold covers nodes, devices and queues, but not what a plugin counts across nodes. For example, a gang waits for the licence of a pod
  * that will end. If a later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes
@@ -82,6 +91,7 @@ final class Turn {
   private final Refusals refusals;
   private final PodEnds ends;
   private final BackfillQueueView queues;
+  /** The UIDs of the pods that have been awaited from the beginning. */
   private final Set<String> firstAwaited;
   /** The pods that are awaited and still there, by UID. */
   private final Map<String, PodInfo> awaited = new LinkedHashMap<>();
@@ -89,13 +99,16 @@ final class Turn {
   final Set<WaitingOrder.Lane> rivals = new HashSet<>();
   /** The pods that were placed during the turn and are still there, by UID. */
   private final Map<String, PodInfo> placedSince = new LinkedHashMap<>();
+  /** The UIDs of the job's pods. */
   private Set<String> members = Set.of();
   private Predicate<PodInfo> olderEquals = pod -> false;
   /** The pods whose refusals show this turn. */
   private List<PodInfo> notified = List.of();
   private Choice choice;
+  /** The job's standing when the choice was put in force. */
   private QuotaStanding reviewedStanding = QuotaStanding.WITHOUT_QUEUE;
   private QuotaStanding standing = QuotaStanding.WITHOUT_QUEUE;
+  /** The hold in the {@link HeldRoom}, once the turn has begun. */
   private @Nullable JobRoom entry;
   private int fewestAwaited = Integer.MAX_VALUE;
   /** The result of the last search, from which the next one starts. */
@@ -174,10 +187,13 @@ final class Turn {
     return choice == null ? null : new Turn(parts, choice);
   }
 
+  /** Completes the room on nodes to a choice. Returns {@code null} without such room, or if the bounds of queues cannot be met with it. */
   private static @Nullable Choice judge(SoonestRoom search, SoonestRoom.@Nullable Room nodes) {
-    List<PodInfo> awaited = nodes == null ? null : search.awaitedFor(nodes);
-    return nodes == null || awaited == null ? null
-        : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes));
+    if (nodes == null) {
+      return null;
+    }
+    List<PodInfo> awaited = search.awaitedFor(nodes);
+    return awaited == null ? null : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes));
   }
 
   void begin(WaitingJob job) {
@@ -282,9 +298,12 @@ final class Turn {
     if (wasAwaited) {
       lastEndAt = handle.timers().now();
       departed.add(pod);
-      state = state == State.DRAINING && awaited.isEmpty() ? State.FREE : state;
+      if (state == State.DRAINING && awaited.isEmpty()) {
+        state = State.FREE;
+      }
     }
-    if (firstAwaited.remove(pod.uid()) || (wasAwaited && isOnSchedule())) {
+    boolean wasAwaitedFromBeginning = firstAwaited.remove(pod.uid());
+    if (wasAwaitedFromBeginning || (wasAwaited && isOnSchedule())) {
       progressAt = handle.timers().now();
     }
   }
@@ -318,43 +337,61 @@ final class Turn {
    */
   @Nullable End renew(WaitingJob job, boolean checksOwners) {
     Instant now = handle.timers().now();
+    // 1. A turn without progress ends, or one job could keep the cluster idle.
     if (!now.isBefore(expiry())) {
       ends.giveUpOn(awaited.values());
       return new End(state == State.FREE ? "it has not started although its capacity was free" : "no awaited pod has ended in time");
     }
+    updateWaitForReleases(now);
+    var search = new SoonestRoom(parts, job, departed);
+    SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
+
+    // 2. A held node that is away may return, so the room on the others is kept for a while.
+    if (awaitsNode(held == null, now)) {
+      moveOnlyToFreeRoom(job, search);
+      return null;
+    }
+
+    // 3. An overtaken job would be overtaken again after each wait, since its hold does not cover what it has lost.
+    if (held == null && isOvertaken(job, search)) {
+      return new End("a later pod on another node has taken what it waited for");
+    }
+
+    // 4. The best room is held. If there is none, the obstacle may be brief, and the held room is kept for a while.
+    NoTurn withoutSearch = parts.obstacles.beforeSearch(job);
+    Choice best = withoutSearch == null ? best(search, held) : null;
+    if (best != null) {
+      put(job, best);
+    } else if (isWorthSittingOut(search, held, now)) {
+      sitOutObstacle();
+    } else {
+      return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
+    }
+
+    // 5. Nodes must not stand idle for a job that would be evicted as soon as it starts.
+    NoTurn owner = best != null && checksOwners ? newOwner() : null;
+    if (owner != null) {
+      return new End("another queue would reclaim its room at once", owner);
+    }
+    announceIfDue(now);
+    return null;
+  }
+
+  /** An obstacle that follows the end of an awaited pod may be that pod's devices or volumes. So it counts from that end. */
+  private void updateWaitForReleases(Instant now) {
     if (state != State.OBSTRUCTED) {
       obstructedAt = departed.isEmpty() ? now : lastEndAt;
     }
     if (!now.isBefore(lastEndAt.plus(RELEASE_TIME))) {
       departed.clear();
     }
-    var search = new SoonestRoom(parts, job, departed);
-    SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
-    if (awaitsNode(held == null, now)) {
-      moveOnlyToFreeRoom(job, search);
-      return null;
-    }
-    if (held == null && isOvertaken(job, search)) {
-      return new End("a later pod on another node has taken what it waited for");
-    }
-    NoTurn withoutSearch = parts.obstacles.beforeSearch(job);
-    Choice best = withoutSearch == null ? best(search, held) : null;
-    if (best != null) {
-      put(job, best);
-    } else if (now.isBefore(endOfPatience()) && (held == null || mayPass(search.verdict(held, List.of())))) {
-      sitOutObstacle();
-    } else {
-      return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
-    }
-    NoTurn owner = best != null && checksOwners ? newOwner() : null;
-    if (owner != null) {
-      return new End("another queue would reclaim its room at once", owner);
-    }
+  }
+
+  private void announceIfDue(Instant now) {
     if (!announced && !now.isBefore(announceAt)) {
       announced = true;
       queues.tellBlockedPods(requireNonNull(entry));
     }
-    return null;
   }
 
   /** Room on other nodes that has yet to come free may be worse than the held room, once its node is back. */
@@ -377,8 +414,12 @@ final class Turn {
   /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
   private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
     boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
-    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(waitAllowance.forOneNode()));
-    return nodeLostAt != null && now.isBefore(nodeLostAt);
+    if (!isAway) {
+      nodeLostAt = null;
+      return false;
+    }
+    nodeLostAt = requireNonNullElse(nodeLostAt, now.plus(waitAllowance.forOneNode()));
+    return now.isBefore(nodeLostAt);
   }
 
   /** A member may have started during the turn, on any node. */
@@ -397,8 +438,15 @@ final class Turn {
     return obstructedAt.plus(parts.patience());
   }
 
-  /** If the nodes have room, only shares and bounds are worth a wait. No wait makes the nodes suit a gang's topology, for example. */
-  private static boolean mayPass(Status verdict) {
+  private boolean isWorthSittingOut(SoonestRoom search, SoonestRoom.@Nullable Room held, Instant now) {
+    if (!now.isBefore(endOfPatience())) {
+      return false;
+    }
+    if (held == null) {
+      return true;
+    }
+    // If the nodes have room, only shares and bounds are worth a wait. No wait makes the nodes suit a gang's topology, for example.
+    Status verdict = search.verdict(held, List.of());
     return verdict.isSuccess() || PluginNames.QUEUE_CAPACITY.equals(verdict.plugin());
   }
 
@@ -411,19 +459,33 @@ final class Turn {
     Set<String> nodes = Set.copyOf(nodes());
     List<PodInfo> later = placedSince.values().stream().filter(pod -> !nodes.contains(pod.nodeName())).toList();
     Instant start = requireNonNullElse(hold().start(), Instant.MIN);
-    List<PodInfo> goneInTime = later.stream().filter(pod -> requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start)).toList();
-    return hasAwaitedPodEnded() && goneInTime.size() < later.size()
-        && confirmHeldNodes(job, search, later) != null && confirmHeldNodes(job, search, goneInTime) == null;
+    List<PodInfo> goneInTime = later.stream().filter(pod -> endsBefore(start, pod, ends)).toList();
+    if (!hasAwaitedPodEnded() || goneInTime.size() == later.size()) {
+      return false; // nothing has come free that a later pod could take, or all of them give it back in time
+    }
+    boolean fitsWithoutLaterPods = confirmHeldNodes(job, search, later) != null;
+    return fitsWithoutLaterPods && confirmHeldNodes(job, search, goneInTime) == null;
   }
 
+  private static boolean endsBefore(Instant start, PodInfo pod, PodEnds ends) {
+    return requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start);
+  }
+
+  /** Returns the held room if the job would still fit it once the awaited pods and these have gone, or else {@code null}. */
   private SoonestRoom.@Nullable Room confirmHeldNodes(WaitingJob job, SoonestRoom search, List<PodInfo> alsoGone) {
     SoonestRoom.Room held = choice.nodes;
     List<PodInfo> remaining = held.vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
         .toList();
-    boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
-        || remaining.stream().anyMatch(pod -> ends.of(pod) == null || !search.hasItsNode(pod));
+    boolean hasJobChanged = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size();
+    if (hasJobChanged || remaining.stream().anyMatch(pod -> cannotBeAwaited(pod, search))) {
+      return null;
+    }
     List<PodInfo> gone = Stream.concat(remaining.stream(), alsoGone.stream()).toList();
-    return outdated ? null : search.confirm(held.placed().stream().flatMap(this::latest).toList(), gone);
+    return search.confirm(held.placed().stream().flatMap(this::latest).toList(), gone);
+  }
+
+  private boolean cannotBeAwaited(PodInfo pod, SoonestRoom search) {
+    return ends.of(pod) == null || !search.hasItsNode(pod);
   }
 
   /** The held nodes stay while they will do, unless others are better. Otherwise room that has been kept for hours could be lost. */
@@ -445,25 +507,59 @@ final class Turn {
 
   /** Puts a choice in force, unless it holds just what is held. */
   private void put(WaitingJob job, Choice next) {
-    List<PodInfo> pods = next.awaited();
-    state = pods.isEmpty() ? State.FREE : State.DRAINING;
-    Instant start = ends.ofAll(pods, handle.timers().now());
-    List<RoomRequest.Placement> placements = Stream.concat(
-        next.nodes.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)),
-        next.later.entrySet().stream().map(room -> parts.laterPods.standIn(job.head(), room.getKey(), room.getValue()))).toList();
-    var hold = new JobHold(job.name(), placements, pods, start.equals(PodEnds.UNKNOWN) || pods.isEmpty() ? null : start);
-    firstStart = firstStart == null ? hold.start() : firstStart;
-    if (pods.size() < fewestAwaited || (pods.isEmpty() && !awaited.isEmpty())) {
-      fewestAwaited = pods.size();
-      progressAt = handle.timers().now();
-    }
+    state = next.awaited.isEmpty() ? State.FREE : State.DRAINING;
+    JobHold hold = viewOf(job, next);
+    noteProgress(hold);
     JobRoom earlier = entry;
     var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
     boolean sameNotice = earlier != null && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
-    if (earlier != null && sameNotice && standing().equals(reviewedStanding) && uids(job.pods()).equals(members) && isHeld(next)) {
+    if (earlier != null && sameNotice && isJobUnchanged(job) && isHeld(next)) {
       heldRoom.amend(earlier, inQueues); // the job may have moved to other queues
       return;
     }
+
+    adopt(job, next);
+    var later = new JobRoom(JobRoom.Reason.TURN, PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
+        accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
+    entry = later;
+    heldRoom.put(earlier, later);
+    showNotice(job, hold);
+    if (earlier == null || next.awaited.isEmpty()) {
+      handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
+    } else if (!sameNotice) {
+      handle.activator().activate(job.pods().stream().filter(this::isBlocked).toList()); // PreEnqueue repeats the notice
+    }
+  }
+
+  /** Returns a choice as listeners see it: the job's pods first, and then the stand-ins of those that do not exist yet. */
+  private JobHold viewOf(WaitingJob job, Choice next) {
+    Instant allEnded = ends.ofAll(next.awaited, handle.timers().now());
+    Instant start = allEnded.equals(PodEnds.UNKNOWN) || next.awaited.isEmpty() ? null : allEnded;
+    List<RoomRequest.Placement> placements = new ArrayList<>();
+    next.nodes.placed().forEach(pod -> placements.add(new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)));
+    next.later.forEach((node, amounts) -> placements.add(parts.laterPods.standIn(job.head(), node, amounts)));
+    return new JobHold(job.name(), placements, next.awaited, start);
+  }
+
+  /** Room that becomes free counts even if it has been free before, so that the job gets its whole time to start. */
+  private void noteProgress(JobHold next) {
+    if (firstStart == null) {
+      firstStart = next.start();
+    }
+    boolean awaitsFewerThanEver = next.awaited().size() < fewestAwaited;
+    boolean becomesFree = next.awaited().isEmpty() && !awaited.isEmpty();
+    if (awaitsFewerThanEver || becomesFree) {
+      fewestAwaited = next.awaited().size();
+      progressAt = handle.timers().now();
+    }
+  }
+
+  /** The job's standing and its members decide who may pass the hold. */
+  private boolean isJobUnchanged(WaitingJob job) {
+    return standing().equals(reviewedStanding) && uids(job.pods()).equals(members);
+  }
+
+  private void adopt(WaitingJob job, Choice next) {
     choice = next;
     nodeLostAt = null;
     reviewedStanding = standing();
@@ -471,20 +567,14 @@ final class Turn {
     olderEquals = queues.olderEqualsOf(job.core());
     queues.admissionChanged(job.pods());
     awaited.clear();
-    pods.forEach(pod -> awaited.put(pod.uid(), pod));
-    var later = new JobRoom(JobRoom.Reason.TURN, PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
-        accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
-    entry = later;
-    heldRoom.put(earlier, later);
+    next.awaited.forEach(pod -> awaited.put(pod.uid(), pod));
+  }
+
+  private void showNotice(WaitingJob job, JobHold hold) {
     withdrawNotice();
     notified = job.pods();
     Refusal ownTurn = TurnRefusals.ownTurn(hold);
     notified.forEach(pod -> refusals.record(pod, Remedy.BACKFILL, ownTurn));
-    if (earlier == null || pods.isEmpty()) {
-      handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
-    } else if (!sameNotice) {
-      handle.activator().activate(job.pods().stream().filter(this::isBlocked).toList()); // PreEnqueue repeats the notice
-    }
   }
 
   private boolean isBlocked(PodInfo pod) {
@@ -501,16 +591,22 @@ final class Turn {
         && other.later.equals(choice.later) && devicesOf(other.nodes.devices()).equals(devicesOf(choice.nodes.devices()));
   }
 
-  /** Leaves out the ID of each share, which every trial draws anew. */
-  static List<List<Object>> devicesOf(Map<String, List<AllocationResult>> byNode) {
+  /** A held device, without the ID of its share, which every trial draws anew. If any of it changes, the hold is made anew. */
+  record HeldDevice(String driver, String pool, String name, @Nullable Map<String, Quantity> consumed) {}
+
+  /** The facts of a placed pod that a hold depends on. If any of them changes, the hold is made anew. */
+  record Seat(String node, Resources requests, Map<String, String> labels) {}
+
+  static List<HeldDevice> devicesOf(Map<String, List<AllocationResult>> byNode) {
     return byNode.values().stream().flatMap(List::stream).flatMap(result -> result.getDevices().getResults().stream())
-        .map(device -> Arrays.<Object>asList(device.getDriver(), device.getPool(), device.getDevice(), device.getConsumedCapacity()))
+        .map(device -> new HeldDevice(device.getDriver(), device.getPool(), device.getDevice(), device.getConsumedCapacity()))
         .toList();
   }
 
-  static Map<String, List<Object>> seatsOf(List<PodInfo> placed) {
+  /** Returns the seats of these pods by UID. */
+  static Map<String, Seat> seatsOf(List<PodInfo> placed) {
     return placed.stream()
-        .collect(Collectors.toMap(PodInfo::uid, pod -> List.of(pod.nodeName(), pod.resources().onNode(), pod.labels())));
+        .collect(Collectors.toMap(PodInfo::uid, pod -> new Seat(pod.nodeName(), pod.resources().onNode(), pod.labels())));
   }
 
   /**
@@ -520,17 +616,50 @@ final class Turn {
    */
   static Function<PodInfo, JobRoom.Access> accessTo(Parts parts, WaitingJob job, List<PodInfo> held, @Nullable Instant start,
       Predicate<PodInfo> olderEquals, Supplier<QuotaStanding> standing) {
-    BackfillQueueView queues = parts.queues;
     Set<String> own = uids(job.pods());
-    PodInfo lowest = Collections.min(held, Comparator.comparingInt(queues::priority));
-    return pod -> {
-      if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.memberHolds.isReplacement(pod)
-          || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && goesFirst(pod, parts, olderEquals))
-          || (start != null && requireNonNullElse(parts.ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
+    PodInfo lowest = Collections.min(held, Comparator.comparingInt(parts.queues::priority));
+    return new AccessRules(parts, own, lowest, start, olderEquals, standing)::accessOf;
+  }
+
+  /**
+   * The rules for who may pass a turn.
+   *
+   * @param own the UIDs of the job's pods
+   * @param lowest the member whose priority is that of the job
+   */
+  private record AccessRules(Parts parts, Set<String> own, PodInfo lowest, @Nullable Instant start, Predicate<PodInfo> olderEquals,
+      Supplier<QuotaStanding> standing) {
+    JobRoom.Access accessOf(PodInfo pod) {
+      if (isOwn(pod) || outranks(pod) || hasOtherHold(pod) || isAhead(pod) || endsInTime(pod)) {
         return JobRoom.Access.OPEN;
       }
-      return queues.isOwnerAgainst(pod, standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
-    };
+      // An owner could reclaim the room if the job ran, so idle room yields to it as well.
+      return parts.queues.isOwnerAgainst(pod, standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
+    }
+
+    private boolean isOwn(PodInfo pod) {
+      return own.contains(pod.uid());
+    }
+
+    /** A turn orders jobs that wait, and must not put one before a higher priority. */
+    private boolean outranks(PodInfo pod) {
+      return parts.queues.priority(pod) > parts.queues.priority(lowest);
+    }
+
+    /** The holds for missing pods go before turns. Otherwise each of the two could keep the room from the other. */
+    private boolean hasOtherHold(PodInfo pod) {
+      return parts.memberHolds.isReplacement(pod) || parts.laterPods.isFor(pod);
+    }
+
+    /** A turn must not reverse the order of equal priorities; see {@link Turn#yieldsTo}. */
+    private boolean isAhead(PodInfo pod) {
+      return parts.queues.priority(pod) == parts.queues.priority(lowest) && goesFirst(pod, parts, olderEquals);
+    }
+
+    /** A pod that is gone before the job can start does not delay it. This is backfill proper. */
+    private boolean endsInTime(PodInfo pod) {
+      return start != null && endsBefore(start, pod, parts.ends);
+    }
   }
 
   /**
@@ -549,25 +678,37 @@ final class Turn {
     return hold.placements().stream().filter(place -> !place.standIn()).map(RoomRequest.Placement::pod).toList();
   }
 
-  /** A hold without progress is still worth keeping if the start is certain within one more period. */
+  /** Returns when the turn is given up unless it makes progress. */
   private Instant expiry() {
-    if (awaited.isEmpty()) {
+    if (awaited.isEmpty()) { // the room is free, so the job only has to start
       return Collections.max(List.of(progressAt, lastEndAt)).plus(START_TIME);
     }
-    Instant expiry = progressAt.plus(parts.args.progressDeadline());
+    Instant afterOnePeriod = progressAt.plus(parts.args.progressDeadline());
+    Instant afterTwoPeriods = afterOnePeriod.plus(parts.args.progressDeadline());
+    // A hold without progress is still worth keeping if the start is certain within one more period.
     Instant start = hold().start();
-    return start != null && start.isBefore(expiry.plus(parts.args.progressDeadline())) ? expiry.plus(parts.args.progressDeadline())
-        : expiry;
+    return start != null && start.isBefore(afterTwoPeriods) ? afterTwoPeriods : afterOnePeriod;
   }
 
   /** Returns the next time at which a review is due without any event. That may have come while the last review was running. */
   Instant nextCheck(Instant reviewedAt) {
-    Stream<Instant> overdue = awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod, reviewedAt)))
-        .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
+    List<Instant> due = new ArrayList<>();
+    for (PodInfo pod : awaited.values()) {
+      Instant end = ends.of(pod, reviewedAt);
+      if (end != null && !end.equals(PodEnds.UNKNOWN)) {
+        due.add(end.plus(PodEnds.OVERDUE));
+      }
+    }
+    due.add(lastEndAt.plus(RELEASE_TIME));
+    due.add(announceAt);
+    if (state == State.OBSTRUCTED) {
+      due.add(endOfPatience());
+    }
+    if (nodeLostAt != null) {
+      due.add(nodeLostAt);
+    }
     Instant expiry = expiry();
-    Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(reviewedAt::isBefore)
-        .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
+    return due.stream().filter(reviewedAt::isBefore).filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 
   void end(String reason) {

@@ -25,7 +25,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them. */
+/**
+ * The transitions of one reservation, as {@link RoomService} draws them. Most states are derived from the pods as the watch shows them.
+ *
+ * <p>Each winner has a {@link Slot}, which holds its room; {@link RoomPrecedence} decides against whom. The request ends with its last
+ * slot, and an all-or-nothing request with the first one that is released. A slot ends in one of five ways:
+ *
+ * <ol>
+ *   <li>The winner takes its room, is deleted, or as a single preemptor loses its nomination: {@link #reviewWinner}.
+ *   <li>An eviction fails: {@link #evictionFailed}.
+ *   <li>The winner's node is lost: {@link #loseNode}.
+ *   <li>The room stays unused, or would no longer be enough: {@link WinnerWait}.
+ *   <li>Another class calls {@link #release} or {@link #abandon}: a plan that ends, for example, or a request that evicts the winner.
+ * </ol>
+ *
+ * <p>{@link ManagedBy} decides which of these apply. A single preemptor's cycles and a plan's plugin give up their room themselves.
+ */
 final class OpenReservation implements Reservation {
   /** How long a victim may take to begin terminating or overrun its grace period, and how long free room waits for a reclaim's winner. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -42,6 +57,7 @@ final class OpenReservation implements Reservation {
   private final Map<String, PodInfo> leaving = new LinkedHashMap<>();
   /** The same pods by node, until they change. */
   private @Nullable Map<String, List<PodInfo>> leavingByNode;
+  /** The UIDs of the request's victims, including those that are spared later. */
   private final Set<String> ownVictims;
   /** The pods that only this reservation keeps off a node, to be retried when room is released. */
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
@@ -58,6 +74,7 @@ final class OpenReservation implements Reservation {
   /** The position in the order of opening. */
   final long number;
   private @Nullable State end;
+  /** Why a winner was released or the request abandoned. Empty as long as no room was given up. */
   private String reason = "";
   private boolean reviewPosted;
   private boolean hasEvicted;
@@ -137,10 +154,8 @@ final class OpenReservation implements Reservation {
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.preemptingQueue = request.cause().isPreemption() ? queueOf(request.placements().get(0).pod()) : "";
-    request.victims().stream().map(RoomRequest.Victim::pod).filter(pod -> request.isResumed() || !pod.terminating())
-        .filter(pod -> !preemptingQueue.isEmpty() && queueOf(pod).equals(preemptingQueue))
-        .forEach(pod -> lossesOfQueue.add(pod.uid()));
     this.request = request;
+    request.victims().stream().map(RoomRequest.Victim::pod).filter(this::isLossOfQueue).forEach(pod -> lossesOfQueue.add(pod.uid()));
     this.listener = listener;
     this.handle = handle;
     this.alarm = new Alarm(handle, this::review);
@@ -154,6 +169,12 @@ final class OpenReservation implements Reservation {
     ownVictims = Set.copyOf(leaving.keySet());
     List<RoomRequest.Victim> running = request.victims().stream().filter(victim -> !victim.pod().terminating()).toList();
     run = new EvictionRun(this, handle, new Groups(handle, handle.runner().preemptionExtensions()).units(running));
+  }
+
+  /** A pod that was terminating anyway costs its queue nothing. The victims of a resumed request terminate because of that request. */
+  private boolean isLossOfQueue(PodInfo victim) {
+    boolean isEvictedForIt = request.isResumed() || !victim.terminating();
+    return isEvictedForIt && !preemptingQueue.isEmpty() && queueOf(victim).equals(preemptingQueue);
   }
 
   /** Returns whether the room is held against all priorities, as for a reclaim or plan. */
@@ -267,24 +288,34 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  /** A preemptor chooses again in its next cycle. A gang that has evicted keeps its other places meanwhile. */
+  /** Gives up the room on a node that has been away for too long. */
   void loseNode(AwayNodes.Absence absence) {
     String why = "node " + absence.slot().placement.node() + " cannot take the pod any more: " + absence.cause();
     if (managedBy == ManagedBy.POD) {
-      if (!futility.isExcused()) {
-        futility.excuse();
-        handle.activator().activate(waitingWinners());
-      }
+      letPreemptorChooseAgain();
     } else if (request.isAllOrNothing()) {
-      List<PodInfo> others = usablePlaces();
-      List<PodInfo> gone = room.leavingFor(this);
-      abandon(why);
-      if (hasEvicted()) {
-        room.keepPlaces(handle, this, others, gone);
-      }
-    } else {
+      abandonAndKeepOtherPlaces(why);
+    } else { // the other winners can start without this one
       release(absence.slot().pod(), why);
       reviewLater();
+    }
+  }
+
+  /** Only its next cycle can end a single preemptor's nomination. It is woken once, and the lost node does not count for its brake. */
+  private void letPreemptorChooseAgain() {
+    if (!futility.isExcused()) {
+      futility.excuse();
+      handle.activator().activate(waitingWinners());
+    }
+  }
+
+  /** A gang must search again. If it has evicted, its victims must not return to the other nodes meanwhile; see {@link KeptPlaces}. */
+  private void abandonAndKeepOtherPlaces(String why) {
+    List<PodInfo> others = usablePlaces();
+    List<PodInfo> gone = room.leavingFor(this);
+    abandon(why);
+    if (hasEvicted()) {
+      room.keepPlaces(handle, this, others, gone);
     }
   }
 
@@ -323,8 +354,12 @@ final class OpenReservation implements Reservation {
   @Override
   public List<String> awaited() {
     List<String> pods = present().map(pod -> "pod " + pod.key()).toList();
-    return !pods.isEmpty() ? pods : leaving.values().stream().filter(this::awaitsReleaseBy)
-        .flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct().toList();
+    if (!pods.isEmpty()) {
+      return pods;
+    }
+    // All pods have left, but their claims or volumes may still be in use.
+    return leaving.values().stream().filter(this::awaitsReleaseBy).flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct()
+        .toList();
   }
 
   /** Returns the pods that are gone, and whose release the request waits for if they have anything left. */
@@ -334,7 +369,11 @@ final class OpenReservation implements Reservation {
 
   private boolean awaitsReleaseBy(PodInfo pod) {
     PodInfo latest = LivePods.latest(handle, pod);
-    return latest == null ? hasEvicted() || evicts(pod) || !room.unreleased().isOverdue(pod) : !room.hangs(latest);
+    if (latest != null) {
+      return !room.hangs(latest); // a pod that hangs may never release anything
+    }
+    // A request that has cost nothing may give up on an overdue release. Any other would only evict again.
+    return hasEvicted() || evicts(pod) || !room.unreleased().isOverdue(pod);
   }
 
   /** Returns the leaving pods that still have their node. Only a plan, which has its own time limit, waits for one that is overdue. */
@@ -393,6 +432,7 @@ final class OpenReservation implements Reservation {
     }
   }
 
+  /** Ends the winner's nomination. A single preemptor's cycles do so themselves, and stand-ins and resizes have none. */
   private void withdraw(Slot slot) {
     slot.pinned = false;
     if (managedBy != ManagedBy.POD && !slot.placement.standIn() && !slot.isResize()) {
@@ -427,21 +467,27 @@ final class OpenReservation implements Reservation {
     }
   }
 
+  /**
+   * Ends a slot.
+   *
+   * @param boundTo the node that the winner has got, or the empty string if its room is given up
+   */
   private void remove(Slot slot, String boundTo) {
-    if (boundTo.isEmpty()) {
+    boolean isGivenUp = boundTo.isEmpty();
+    if (isGivenUp) { // evictions for unused room count for the winner's brake
       futility.reportFailedBindings(slot);
       futility.reportUnlessExcused(reason);
-    } else if (slot.isResize()) {
+    } else if (slot.isResize()) { // no binding shows the brake that a resize has succeeded
       room.winnerBrake.started(slot.current);
     }
     slots.remove(slot.pod().uid());
     room.held().remove(slot);
-    if (boundTo.isEmpty() || !run.isOver()) {
+    if (isGivenUp || !run.isOver()) { // plugins must not go on awaiting victims that may stay now
       withdraw(slot);
     }
-    notify(each -> each.released(this, slot.placement, !boundTo.isEmpty()));
+    notify(each -> each.released(this, slot.placement, !isGivenUp));
     retryExcluded();
-    if (boundTo.isEmpty()) {
+    if (isGivenUp) {
       room.held().givenUp(slot);
     }
   }
@@ -473,28 +519,49 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  /** Records an eviction that succeeded. A bound victim of a reclaim must show as terminating in time. */
+  /** Records an eviction that succeeded. */
   void evicted(RoomRequest.Victim victim, Eviction outcome) {
     PodInfo pod = victim.pod();
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
-    Slot own = room.slotOf(pod);
+    releaseRoomOfVictim(pod);
+    switch (outcome) {
+      case Eviction.InMemory _ -> countEviction(victim); // it was never bound, so it will not terminate
+      case Eviction.Accepted _ -> {
+        countEviction(victim);
+        expectTermination(victim);
+      }
+      case Eviction.AlreadyGone _ -> expectTermination(victim); // it has cost the request nothing
+      case Eviction.Refused refused -> throw new IllegalArgumentException("pod " + pod.key() + " was not evicted: " + refused.message());
+    }
+  }
+
+  /** The victim may be the winner of another request, and needs that room no more. It is not to blame for those evictions. */
+  private void releaseRoomOfVictim(PodInfo victim) {
+    Slot own = room.slotOf(victim);
     if (own != null && own.reservation.expires()) {
       own.reservation.futility.excuse();
-      own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
+      own.reservation.release(victim, "pod " + victim.key() + " was evicted itself");
     }
-    if (!(outcome instanceof Eviction.AlreadyGone)) {
-      hasEvicted = true;
-      notify(each -> each.evicted(this, victim));
+  }
+
+  private void countEviction(RoomRequest.Victim victim) {
+    hasEvicted = true;
+    notify(each -> each.evicted(this, victim));
+  }
+
+  /** If the service manages the request, a bound victim must show as terminating in time. Otherwise its eviction counts as failed. */
+  private void expectTermination(RoomRequest.Victim victim) {
+    if (!expires()) {
+      return;
     }
-    if (expires() && !(outcome instanceof Eviction.InMemory)) {
-      room.victims.expectTermination(pod, this, () -> {
-        PodInfo first = request.placements().get(0).pod();
-        if (!slots.containsKey(first.uid())) { // the winners that still wait are told below
-          handle.runner().runVictimExtensionsForgetVictims(first, pod.nodeName(), List.of(pod));
-        }
-        spare(Map.of(victim, "its eviction showed no effect"));
-      });
-    }
+    PodInfo pod = victim.pod();
+    room.victims.expectTermination(pod, this, () -> {
+      PodInfo first = request.placements().get(0).pod();
+      if (!slots.containsKey(first.uid())) { // sparing covers only the winners that still wait
+        handle.runner().runVictimExtensionsForgetVictims(first, pod.nodeName(), List.of(pod));
+      }
+      spare(Map.of(victim, "its eviction showed no effect"));
+    });
   }
 
   /** Records the end of the run, with the victims that stay and the failure of each. The failure is empty if none was attempted. */
@@ -503,39 +570,59 @@ final class OpenReservation implements Reservation {
     reviewLater();
   }
 
+  /** Stops counting on victims that stay. The first failure among them decides what becomes of the request. */
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
-    for (RoomRequest.Placement winner : managedBy == ManagedBy.POD ? request.placements() : placements()) {
-      if (!pods.isEmpty() && winner.pod().nodeName().isEmpty() && !winner.standIn()) {
-        handle.runner().runVictimExtensionsForgetVictims(winner.pod(), winner.node(), pods);
-      }
-    }
+    forgetInPlugins(pods);
     failures.entrySet().stream().filter(failure -> !failure.getValue().isEmpty()).findFirst()
         .ifPresent(failure -> evictionFailed(failure.getKey().pod(), failure.getValue()));
     pods.forEach(pod -> leaving.remove(pod.uid()));
     leavingByNode = null;
-    if (lossesOfQueue.removeIf(uid -> !leaving.containsKey(uid)) && !isClosedToOtherQueues()) {
+    boolean hasFewerLosses = lossesOfQueue.removeIf(uid -> !leaving.containsKey(uid));
+    if (hasFewerLosses && !isClosedToOtherQueues()) { // the queue loses nothing after all, so other queues may take the room
       retryExcluded();
     }
     failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));
   }
 
-  /** A preemptor in PostFilter keeps its room, and {@link Preemptors} has its backoff. */
-  private void evictionFailed(PodInfo victim, String answer) {
-    String cause = "a pod on node " + victim.nodeName() + " could not be evicted: " + answer;
-    waitingWinners().stream().limit(1).filter(winner -> !followsUpstream()).forEach(
-        winner -> handle.eventRecorder().event(winner, null,
-            EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
-    if (managedBy == ManagedBy.POD) {
+  /** Plugins would wait for the release of spared pods for ever. The evictions of a single preemptor may outlast its slot. */
+  private void forgetInPlugins(List<PodInfo> spared) {
+    if (spared.isEmpty()) {
       return;
     }
-    if (leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted) {
+    for (RoomRequest.Placement winner : managedBy == ManagedBy.POD ? request.placements() : placements()) {
+      if (winner.pod().nodeName().isEmpty() && !winner.standIn()) {
+        handle.runner().runVictimExtensionsForgetVictims(winner.pod(), winner.node(), spared);
+      }
+    }
+  }
+
+  private void evictionFailed(PodInfo victim, String answer) {
+    String cause = "a pod on node " + victim.nodeName() + " could not be evicted: " + answer;
+    warnFirstWinner(cause);
+    if (managedBy == ManagedBy.POD) {
+      return; // a preemptor in PostFilter keeps its room, and Preemptors has its backoff
+    }
+    if (hasVictimLeft()) { // other victims have gone for nothing
       futility.reportInVain(cause);
-    } else if (expires()) {
+    } else if (expires()) { // nothing is lost yet, but the next search would meet the same refusal
       room.winnerBrake.refused(waitingWinners(), cause);
     }
     abandon("pod " + victim.key() + " could not be evicted: " + answer);
+  }
+
+  /** kube-scheduler writes no such event, so a pod that preempts as there gets none. */
+  private void warnFirstWinner(String cause) {
+    List<PodInfo> winners = waitingWinners();
+    if (!winners.isEmpty() && !followsUpstream()) {
+      PodInfo first = winners.get(0);
+      handle.eventRecorder().event(first, null, EventNote.warning("FailedEviction", "Evicting", cause, first.schedulerName()));
+    }
+  }
+
+  private boolean hasVictimLeft() {
+    return leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted;
   }
 
   boolean followsUpstream() {
@@ -554,31 +641,58 @@ final class OpenReservation implements Reservation {
     reviewPosted = false;
     for (Slot slot : slots()) {
       if (isOpen() && !slot.placement.standIn()) {
-        review(slot, LivePods.latest(handle, slot.pod()));
+        reviewWinner(slot, LivePods.latest(handle, slot.pod()));
       }
     }
     endIfEmpty();
-    if (isOpen() && run.isOver() && managedBy != ManagedBy.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
+    if (isOpen() && run.isOver() && limitsWaitOfWinners() && !handle.planning().isClosed()) {
       wait.review(handle.timers().now());
     }
   }
 
-  private void review(Slot slot, @Nullable PodInfo pod) {
-    if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
+  /** A plan has its own time limits, and a pod that preempts as in kube-scheduler has none. */
+  private boolean limitsWaitOfWinners() {
+    return managedBy != ManagedBy.PLUGIN && !followsUpstream();
+  }
+
+  /**
+   * Decides whether a winner keeps its slot. The first rule that applies decides.
+   *
+   * @param pod the winner as the watch shows it, or {@code null} if it is gone
+   */
+  private void reviewWinner(Slot slot, @Nullable PodInfo pod) {
+    // 1. The winner has its room, and its node counts it from now on.
+    if (pod != null && hasTakenRoom(slot, pod)) {
       remove(slot, pod.nodeName());
-    } else if (pod == null || pod.terminating()) {
-      if (managedBy != ManagedBy.PLUGIN) { // a plan may give the room to another replacement
+      return;
+    }
+
+    // 2. A deleted winner needs no room. But a plan may give the room to another replacement.
+    if (pod == null || pod.terminating()) {
+      if (managedBy != ManagedBy.PLUGIN) {
         room.brake.excuse(this);
         release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
       }
-    } else if (slot.attempted && isWaiting(slot)) {
-      slot.attempted = false;
-      if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
-        nominate(pod);
-      } else if (managedBy == ManagedBy.POD && hasLostRoom(slot)) {
-        abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
-      }
+      return;
     }
+
+    // 3. Otherwise, only a cycle or a binding that has failed can change anything.
+    if (!slot.attempted || !isWaiting(slot)) {
+      return;
+    }
+    slot.attempted = false;
+    if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
+      // 4. Its assumption has ended the hold on its devices, so it needs a new one.
+      nominate(pod);
+    } else if (managedBy == ManagedBy.POD && hasLostRoom(slot)) {
+      // 5. A single preemptor's cycle has decided against this room.
+      abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
+    }
+  }
+
+  /** A resize has its node all along, and has taken the room once it is no longer pending. */
+  private static boolean hasTakenRoom(Slot slot, PodInfo pod) {
+    return slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty();
   }
 
   /** Returns whether a preemptor's failed cycle has ended its claim on the room. A resize has no nomination that could show it. */
