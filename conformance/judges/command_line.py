@@ -14,7 +14,7 @@ class Parser(argparse.ArgumentParser):
         """A judge with a reference policy names that policy's flaws. It can then play without a command."""
         super().__init__(description=description)
         self.default_count, self.known_stories = None, ()
-        self.set_defaults(tolerate=0, model=False, flaw=None)
+        self.set_defaults(beside=None, list_failed=None, model=False, flaw=None)
         self.add_argument('berth', nargs='?' if flaws else None, metavar='PATH-OF-BERTH')
         self.add_argument('--keep', type=Path, metavar='DIR', help='keep the inputs, the command and the report of each run in this folder')
         if flaws:
@@ -33,9 +33,11 @@ class Parser(argparse.ArgumentParser):
         self.add_argument('--patience', type=float, default=patience,
                           help="processor seconds of the scheduler's thread after which a story is stopped")
 
-    def add_tolerance(self, never=()):
-        exception = f', but not on {", ".join(never)}' if never else ''
-        self.add_argument('--tolerate', type=float, metavar='PERCENT', help='the percentage of worlds that may fail' + exception)
+    def add_beside(self, never=()):
+        exception = f', or on {", ".join(never)}' if never else ''
+        self.add_argument('--beside', nargs='?', const='', metavar='COMMIT',
+                          help='fail only if clearly more worlds fail than with this commit, by default the release' + exception)
+        self.add_argument('--list-failed', type=Path, help=argparse.SUPPRESS)  # for the run with that commit
 
     def add_reuse(self):
         self.add_argument('--reuse', action='store_true', help='judge the reports that --keep has, and play only missing ones')
@@ -53,6 +55,8 @@ class Parser(argparse.ArgumentParser):
         options.stories = options.stories if self.known_stories else []
         if not (options.berth or options.model or options.flaw):
             self.error('give PATH-OF-BERTH or --model')
+        if options.beside is not None and not options.berth:
+            self.error('--beside needs PATH-OF-BERTH before it')
         if unknown := [name for name in options.stories if name not in self.known_stories]:
             self.error(f'no such story: {", ".join(unknown)}')
         if self.default_count:

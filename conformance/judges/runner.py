@@ -1,9 +1,9 @@
 """The course of a judge's run: a folder for each seed, the count of the outcomes, the last line and the exit status."""
 import tempfile
-from collections import Counter
 from contextlib import contextmanager
 from pathlib import Path
 
+from beside import failing_with_other_build, is_clearly_worse
 from expected import LIST, ExpectedFailures
 
 PASSED, FAILED, EXPECTED = 'passed', 'failed', 'failed as expected'
@@ -27,31 +27,36 @@ class Tally:
     """Counts the seeds or stories of a run by their outcome."""
 
     def __init__(self, options):
-        self.tolerated_percent = options.tolerate
+        self.options = options
         self.expected = ExpectedFailures(options.berth, *options.stories)
-        self.outcomes = Counter()
+        self.seeds = {PASSED: [], FAILED: [], EXPECTED: []}
 
     def record(self, seed, kinds):
         """Takes the seed's kinds of failure, which are empty if it has passed. Returns PASSED, FAILED or EXPECTED."""
-        return self._count(kinds, self.expected.excuses(seed, kinds))
+        return self._count(seed, kinds, self.expected.excuses(seed, kinds))
 
     def record_story(self, seed, story, faults):
-        return self._count(faults, self.expected.excuses_story(seed, story, faults))
+        return self._count(seed, faults, self.expected.excuses_story(seed, story, faults))
 
-    def _count(self, failures, is_expected):
+    def _count(self, seed, failures, is_expected):
         outcome = FAILED if failures else PASSED
         if is_expected:
             outcome = EXPECTED
-        self.outcomes[outcome] += 1
+        self.seeds[outcome].append(seed)
         return outcome
 
     def finish(self, is_grave=False):
-        """Prints the last line, and returns the exit status. A grave finding fails the run whatever the tolerance."""
-        parts = [f'{self.outcomes[PASSED]} {PASSED}', f'{self.outcomes[FAILED]} {FAILED}']
-        if self.outcomes[EXPECTED]:
-            parts.append(f'{self.outcomes[EXPECTED]} {EXPECTED}')
+        """Prints the last line, and returns the exit status. A grave finding fails the run whatever another build does."""
+        passed, failed, expected = (self.seeds[outcome] for outcome in (PASSED, FAILED, EXPECTED))
+        too_many = bool(failed)
+        if self.options.list_failed:
+            self.options.list_failed.write_text(' '.join(map(str, failed + expected)))
+        elif self.options.beside is not None:
+            too_many = is_clearly_worse(passed, failed, lambda seeds: failing_with_other_build(self.options, seeds))
+        parts = [f'{len(passed)} {PASSED}', f'{len(failed)} {FAILED}']
+        if expected:
+            parts.append(f'{len(expected)} {EXPECTED}')
         if self.expected.is_outdated:
             parts.append(f'and {LIST.name} is outdated')
         print(', '.join(parts))
-        too_many = 100 * self.outcomes[FAILED] > self.tolerated_percent * sum(self.outcomes.values())
         return 1 if is_grave or too_many or self.expected.is_outdated else 0
