@@ -121,6 +121,6 @@ public final class MemberPlaces {
       return false;
     }
     PoolRule pool = queues.nodePoolOf(member);
-    return size.needs.areAllowedOn(room.node) && (pool == null || pool.allows(room.node.labels()));
+    return size.needs.areAllowedOn(room.node, queues.featureGates()) && (pool == null || pool.allows(room.node.labels()));
   }
 }

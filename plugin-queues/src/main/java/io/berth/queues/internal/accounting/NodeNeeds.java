@@ -1,5 +1,6 @@
 package io.berth.queues.internal.accounting;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -46,8 +47,9 @@ public record NodeNeeds(
   }
 
   /** Returns whether the node's labels and taints admit the pod. */
-  public boolean areAllowedOn(NodeInfo node) {
+  public boolean areAllowedOn(NodeInfo node, FeatureGates gates) {
+    boolean comparisons = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
     return affinity.matches(node.name(), node.labels())
-        && tolerations.firstUntolerated(node.taints(), taint -> !taint.effect().equals("PreferNoSchedule")) == null;
+        && tolerations.firstUntolerated(node.taints(), taint -> !taint.effect().equals("PreferNoSchedule"), comparisons) == null;
   }
 }

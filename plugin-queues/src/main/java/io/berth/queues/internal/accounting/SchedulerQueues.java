@@ -2,6 +2,7 @@ package io.berth.queues.internal.accounting;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
@@ -334,6 +335,10 @@ public final class SchedulerQueues implements QueueListener {
     JobRules own = rules.onlyFor(List.of(profile.profileName()));
     accounting.setRules(checkedProfiles.isEmpty() ? own : accounting.rules().and(own));
     checkedProfiles.put(profile.profileName(), profile);
+  }
+
+  public FeatureGates featureGates() {
+    return handle.featureGates();
   }
 
   /** Returns the handle of the pod's profile, or {@code null} if that does not enable {@code QueueCapacity}. */

@@ -251,7 +251,8 @@ final class NewNodes {
         continue;
       }
       boolean competes = !queues.isBlockedAtBound(pod)
-          && mayUseNode.computeIfAbsent(NodeNeeds.of(pod), needs -> nodes.stream().anyMatch(needs::areAllowedOn));
+          && mayUseNode.computeIfAbsent(NodeNeeds.of(pod),
+              needs -> nodes.stream().anyMatch(node -> needs.areAllowedOn(node, handle.featureGates())));
       WaitingJob job = competes ? waiting.jobOf(pod) : null;
       if (gang != null && competes) {
         seen.add(gang);

@@ -87,7 +87,7 @@ final class TurnObstacles {
   void roomReleased(PodInfo pod, String nodeName) {
     NodeInfo node = watches.isEmpty() ? null : handle.snapshot().node(nodeName);
     if (node != null) {
-      moreRoomFor(needs -> needs.areAllowedOn(node)
+      moreRoomFor(needs -> needs.areAllowedOn(node, handle.featureGates())
           && needs.resources().stream()
               .allMatch(name -> node.allocatable(name) > 0 || pod.resources().onNode().get(name) > 0 || queues.hasGpusAs(name, node)));
     }

@@ -2,6 +2,7 @@ package io.berth.queues.internal.emptycluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
@@ -90,9 +91,10 @@ final class EmptyTrial {
     return places.count < members.size() ? List.of() : places.nodes.stream().filter(node -> closed.contains(node.name())).toList();
   }
 
-  private static List<String> missingTolerations(PodInfo pod, NodeInfo node) {
+  private List<String> missingTolerations(PodInfo pod, NodeInfo node) {
+    boolean comparisons = handle.featureGates().enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
     return node.taints().stream().filter(taint -> !taint.key().equals(NodeTaint.UNSCHEDULABLE.key()))
-        .filter(taint -> pod.tolerations().firstUntolerated(List.of(taint), NodeTaint::preventsScheduling) != null)
+        .filter(taint -> pod.tolerations().firstUntolerated(List.of(taint), NodeTaint::preventsScheduling, comparisons) != null)
         .map(NodeTaint::key).toList();
   }
 

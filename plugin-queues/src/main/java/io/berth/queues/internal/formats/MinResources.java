@@ -303,7 +303,7 @@ public final class MinResources {
   /** Returns free room by node for the part of {@code minResources} that is to come, in a trial that has placed the existing pods. */
   public Map<String, Resources> roomFor(List<PodInfo> existing, Resources toCome, Snapshot snapshot, Set<String> preferredNodes) {
     Resources needed = existing.stream().map(pod -> pod.resources().onNode()).reduce(toCome, Resources::plus);
-    return new UsableNodes(precedence, queueRules, snapshot, existing, needed).take(toCome, preferredNodes);
+    return usableNodes(snapshot, existing, needed).take(toCome, preferredNodes);
   }
 
   /** Rejects the first pod of a group for which its {@link UsableNodes} lack room. Resources that devices provide are not compared. */
@@ -319,7 +319,7 @@ public final class MinResources {
     Resources own = !start.toCome.isEmpty() ? books().pending(group)
         : core.stream().map(member -> member.resources().onNode()).reduce(Resources.EMPTY, Resources::plus);
     Resources needed = own.plus(start.toCome);
-    var nodes = new UsableNodes(precedence, queueRules, snapshot, Stream.concat(Stream.of(pod), core.stream()).toList(), needed);
+    var nodes = usableNodes(snapshot, Stream.concat(Stream.of(pod), core.stream()).toList(), needed);
     Resources kept = keptOn(nodes, start, snapshot);
     for (ResourceName name : start.toCome.plus(kept).names()) {
       BigInteger free = needed.get(name) == 0 || isDevice(name, deviceClasses) ? null : nodes.free(name);
@@ -356,7 +356,7 @@ public final class MinResources {
   private boolean competes(String group, UsableNodes nodes, Snapshot snapshot) {
     Set<String> names = nodes.list().stream().map(NodeInfo::name).collect(Collectors.toSet());
     List<PodInfo> members = books().charges(group).stream().map(Charge::pod).toList();
-    var usable = new UsableNodes(precedence, queueRules, snapshot, members, minimums.getOrDefault(group, Resources.EMPTY));
+    var usable = usableNodes(snapshot, members, minimums.getOrDefault(group, Resources.EMPTY));
     return usable.list().stream().map(NodeInfo::name).anyMatch(names::contains);
   }
 
@@ -394,5 +394,9 @@ public final class MinResources {
       }
     }
     return preemptible.add(reclaimable.of(pod, needed, name, candidates));
+  }
+
+  private UsableNodes usableNodes(Snapshot snapshot, List<PodInfo> pods, Resources needed) {
+    return new UsableNodes(precedence, queueRules, snapshot, pods, needed, handle.featureGates());
   }
 }

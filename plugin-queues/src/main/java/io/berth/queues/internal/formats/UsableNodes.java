@@ -1,5 +1,6 @@
 package io.berth.queues.internal.formats;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -35,12 +36,12 @@ final class UsableNodes {
 
   /** Chooses the nodes for a group with these existing pods. */
   UsableNodes(RoomPrecedence precedence, Supplier<QueueRules> queueRules, Snapshot snapshot, List<PodInfo> pods,
-      Resources needed) {
+      Resources needed, FeatureGates gates) {
     this.precedence = precedence;
     first = pods.get(0);
     PoolRule pool = queueRules.get().nodePoolOf(first);
     List<NodeNeeds> needs = pods.stream().map(NodeNeeds::of).distinct().toList();
-    Predicate<NodeInfo> admits = node -> needs.stream().anyMatch(each -> each.areAllowedOn(node));
+    Predicate<NodeInfo> admits = node -> needs.stream().anyMatch(each -> each.areAllowedOn(node, gates));
     List<NodeInfo> ready = snapshot.nodes().stream()
         .filter(node -> !node.unschedulable() && !hasTaint(node, "node.kubernetes.io/") && (pool == null || pool.allows(node.labels())))
         .toList();

@@ -2,6 +2,7 @@ package io.berth.queues.internal.reasons;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -41,9 +42,12 @@ final class HopelessRefusals {
   private final List<NodeInfo> all;
   private final NodeAmounts amounts;
   private final RejectionKinds kinds;
+  private final FeatureGates gates;
   private final Instant now;
 
-  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts, RejectionKinds kinds, Instant now) {
+  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts, RejectionKinds kinds,
+      FeatureGates gates, Instant now) {
+    this.gates = gates;
     this.now = now;
     this.kinds = kinds;
     this.verdict = verdict;
@@ -116,7 +120,7 @@ final class HopelessRefusals {
     return !wantsGpus ? List.of() : all.stream()
         .filter(node -> NodeStates.mayBeStarting(node.node(), now) && amounts.roomOn(node).offered().get(QueueResource.GPU).signum() == 0)
         .filter(node -> NodeStates.isMarkedForGpus(node.node()) && needs.isInPool(node))
-        .filter(node -> needs.nodes().areAllowedOn(NodeInfo.of(NodeStates.started(node.node())))).map(NodeInfo::name).toList();
+        .filter(node -> needs.nodes().areAllowedOn(NodeInfo.of(NodeStates.started(node.node())), gates)).map(NodeInfo::name).toList();
   }
 
   /** A toleration is advised only for the taints that a node keeps, and only if all the nodes stay. A cordon is named last. */
@@ -158,7 +162,9 @@ final class HopelessRefusals {
   /** Returns, of these keys, the first that keeps the pod off each closed node. */
   private List<String> untolerated(Predicate<String> among) {
     Predicate<NodeTaint> counts = taint -> taint.preventsScheduling() && among.test(taint.key());
-    return verdict.closed().stream().flatMap(node -> Stream.ofNullable(pod.tolerations().firstUntolerated(node.taints(), counts)))
+    boolean comparisons = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
+    return verdict.closed().stream()
+        .flatMap(node -> Stream.ofNullable(pod.tolerations().firstUntolerated(node.taints(), counts, comparisons)))
         .map(NodeTaint::key).distinct().limit(NAMED_NODES).toList();
   }
 

@@ -178,7 +178,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
         ? ofHopeless.computeIfAbsent(verdict,
             _ -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
-                kinds, handle.timers().now()).refusal())
+                kinds, handle.featureGates(), handle.timers().now()).refusal())
         : null;
   }
 

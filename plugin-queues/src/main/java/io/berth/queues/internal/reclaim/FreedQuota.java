@@ -1,5 +1,6 @@
 package io.berth.queues.internal.reclaim;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -41,7 +42,7 @@ final class FreedQuota {
     List<PricedUnit> notRestarting = new ArrayList<>();
     Map<String, List<PricedUnit>> byNode = new HashMap<>();
     for (PricedUnit unit : own) {
-      if (startsAgainInPlace(unit, snapshot)) {
+      if (startsAgainInPlace(unit, snapshot, queues.featureGates())) {
         unit.nodes().forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit));
       } else {
         notRestarting.add(unit);
@@ -67,10 +68,10 @@ final class FreedQuota {
         || job.core().stream().anyMatch(FreedQuota::hasRulesAboutPods);
   }
 
-  private static boolean startsAgainInPlace(PricedUnit unit, Snapshot snapshot) {
+  private static boolean startsAgainInPlace(PricedUnit unit, Snapshot snapshot, FeatureGates gates) {
     return unit.isReplaced() && unit.pods().stream().map(RunningPod::info).allMatch(pod -> {
       NodeInfo node = snapshot.node(pod.nodeName());
-      return node != null && !node.unschedulable() && NodeNeeds.of(pod).areAllowedOn(node) && !hasRulesAboutPods(pod);
+      return node != null && !node.unschedulable() && NodeNeeds.of(pod).areAllowedOn(node, gates) && !hasRulesAboutPods(pod);
     });
   }
 

@@ -78,7 +78,7 @@ public final class NewReclaimers {
   private boolean mayNeed(PodInfo owner, NodeInfo node) {
     PoolRule pool = queues.nodePoolOf(owner);
     Resources staying = PlannedUsage.requests(node.pods().stream().filter(pod -> !isPreemptible(pod) && !handle.room().isLeaving(pod)));
-    return (pool == null || pool.allows(node.labels())) && NodeNeeds.of(owner).areAllowedOn(node)
+    return (pool == null || pool.allows(node.labels())) && NodeNeeds.of(owner).areAllowedOn(node, handle.featureGates())
         && PlannedUsage.mayFit(owner, node, staying);
   }
 

@@ -469,7 +469,7 @@ final class ReclaimAttempt {
     if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
       return cheapest;
     }
-    return new ServerNodes(packing, givers.inventory.snapshot(), job.head(), cheapest).choose(units,
+    return new ServerNodes(packing, givers.inventory.snapshot(), job.head(), cheapest, queues.featureGates()).choose(units,
         near -> VictimSearch.find(givers.inventory, job.asWaiting(), near, rule, trials, steps.quarterOfRest()),
         near -> getsSameAlternatives(near, cheapest));
   }

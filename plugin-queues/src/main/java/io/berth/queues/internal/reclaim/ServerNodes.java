@@ -2,6 +2,7 @@ package io.berth.queues.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -33,12 +34,14 @@ final class ServerNodes {
   private final Snapshot snapshot;
   private final PodInfo pod;
   private final Choice cheapest;
+  private final boolean comparisonOperators;
 
-  ServerNodes(ServerPacking packing, Snapshot snapshot, PodInfo pod, Choice cheapest) {
+  ServerNodes(ServerPacking packing, Snapshot snapshot, PodInfo pod, Choice cheapest, FeatureGates gates) {
     this.packing = packing;
     this.snapshot = snapshot;
     this.pod = pod;
     this.cheapest = cheapest;
+    comparisonOperators = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
   }
 
   /**
@@ -97,7 +100,7 @@ final class ServerNodes {
   /** Returns the GPUs of the node's servers, or 0 if a taint or the pod's preferred node affinity speaks against the node. */
   private long attractionOf(String name) {
     NodeInfo node = snapshot.node(name);
-    if (node == null || pod.tolerations().firstUntolerated(node.taints(), NodeTaint::discouragesScheduling) != null) {
+    if (node == null || pod.tolerations().firstUntolerated(node.taints(), NodeTaint::discouragesScheduling, comparisonOperators) != null) {
       return 0;
     }
     return affinityTo(node) < affinityTo(requireNonNull(snapshot.node(nodeOf(cheapest)))) ? 0 : packing.serverGpusOn(node);

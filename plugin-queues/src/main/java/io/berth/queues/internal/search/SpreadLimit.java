@@ -2,6 +2,7 @@ package io.berth.queues.internal.search;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -71,14 +72,15 @@ final class SpreadLimit {
     List<PodInfo> pods = Stream.concat(labelled.stream().flatMap(node -> node.pods().stream()).filter(pod -> !gone.contains(pod.uid())),
         winners.placed().stream().filter(winner -> !inventory.isOnItsNode(winner))).toList();
     steps.read(pods.size() * constraints.size());
-    return new SpreadLimit(constraints.stream().map(constraint -> count(constraint, member, labelled, pods))
+    boolean comparisons = inventory.handle.featureGates().enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
+    return new SpreadLimit(constraints.stream().map(constraint -> count(constraint, member, labelled, pods, comparisons))
         .sorted(Comparator.comparingInt(rule -> -rule.poorestFirst.size())).toList());
   }
 
-  private static Rule count(SpreadConstraint constraint, PodInfo member, List<NodeInfo> nodes, List<PodInfo> pods) {
+  private static Rule count(SpreadConstraint constraint, PodInfo member, List<NodeInfo> nodes, List<PodInfo> pods, boolean comparisons) {
     var rule = new Rule(constraint, member.namespace(), new HashMap<>(), new TreeMap<>(), new ArrayList<>());
     for (NodeInfo node : nodes) {
-      if (isIncluded(node, constraint, member)) {
+      if (isIncluded(node, constraint, member, comparisons)) {
         String domain = requireNonNull(node.labels().get(constraint.topologyKey()));
         rule.domains.put(node.name(), domain);
         rule.counts.put(domain, 0);
@@ -90,9 +92,10 @@ final class SpreadLimit {
     return rule;
   }
 
-  private static boolean isIncluded(NodeInfo node, SpreadConstraint constraint, PodInfo member) {
+  private static boolean isIncluded(NodeInfo node, SpreadConstraint constraint, PodInfo member, boolean comparisons) {
     return (!constraint.honorNodeAffinity() || member.requiredNodeAffinity().matches(node.name(), node.labels()))
-        && (!constraint.honorNodeTaints() || member.tolerations().firstUntolerated(node.taints(), NodeTaint::preventsScheduling) == null);
+        && (!constraint.honorNodeTaints()
+            || member.tolerations().firstUntolerated(node.taints(), NodeTaint::preventsScheduling, comparisons) == null);
   }
 
   /** Returns whether evicting the pod lowers a count. */

@@ -64,10 +64,10 @@ final class DaemonNodes {
   /** In a rollout with a surge, those on nodes that get no new pod. They go while more pods are available than desired. */
   private final Map<String, Pod> surplus = new TreeMap<>();
 
-  DaemonNodes(DaemonSet set, Revisions revisions) {
+  DaemonNodes(DaemonSet set, Revisions revisions, boolean comparisonOperators) {
     this.set = set;
     this.revisions = revisions;
-    template = new DaemonTemplate(set);
+    template = new DaemonTemplate(set, comparisonOperators);
     revision = revisions.of(set.getSpec().getTemplate());
     var strategy = set.getSpec().getUpdateStrategy();
     rolling = strategy == null || !"OnDelete".equals(strategy.getType());

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.simulator.VirtualTime;
@@ -17,6 +18,8 @@ import java.util.concurrent.Executor;
  * <p>Source: pkg/controller/daemon (daemon_controller.go, update.go), v1.38.0-rc.0.
  */
 public final class DaemonSetController extends Restartable<DaemonSetSession> {
+  private final boolean comparisonOperators;
+
   /**
    * Creates the controller; it does nothing until it is started.
    *
@@ -24,7 +27,13 @@ public final class DaemonSetController extends Restartable<DaemonSetSession> {
    * @param delay the time between a change and its reconciliation
    */
   public DaemonSetController(Cluster cluster, Timers timers, Executor executor, Duration delay) {
+    this(cluster, timers, executor, delay, FeatureGates.defaults());
+  }
+
+  /** Creates the controller of a cluster with these gates, which decide whether tolerations may compare numbers. */
+  public DaemonSetController(Cluster cluster, Timers timers, Executor executor, Duration delay, FeatureGates gates) {
     super(cluster, timers, executor, delay);
+    comparisonOperators = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
   }
 
   /** Returns a controller on simulated time, without delay. */
@@ -34,6 +43,6 @@ public final class DaemonSetController extends Restartable<DaemonSetSession> {
 
   @Override
   protected DaemonSetSession begin(Session next) {
-    return new DaemonSetSession(next);
+    return new DaemonSetSession(next, comparisonOperators);
   }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The DaemonSet controller from one start to the next stop. Confined to its executor. */
 final class DaemonSetSession {
   private final Session session;
+  private final boolean comparisonOperators;
   private final WorkQueue<ObjectKey> queue;
   private final Mirror<DaemonSet> sets;
   private final Mirror<Node> nodes;
@@ -30,8 +31,9 @@ final class DaemonSetSession {
   private final Map<ObjectKey, Revisions> revisions = new HashMap<>();
   private final Map<ObjectKey, DaemonNodes> states = new TreeMap<>();
 
-  DaemonSetSession(Session session) {
+  DaemonSetSession(Session session, boolean comparisonOperators) {
     this.session = session;
+    this.comparisonOperators = comparisonOperators;
     queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     sets = session.mirror(ClusterKinds.DAEMON_SETS, this::setChanged);
     nodes = session.mirror(ResourceKind.NODES, (key, before, after) -> nodeChanged(key.name()));
@@ -85,7 +87,7 @@ final class DaemonSetSession {
   }
 
   private DaemonNodes newState(ObjectKey key, DaemonSet set) {
-    var state = new DaemonNodes(set, revisions.computeIfAbsent(key, _ -> inheritedRevisions(set)));
+    var state = new DaemonNodes(set, revisions.computeIfAbsent(key, _ -> inheritedRevisions(set)), comparisonOperators);
     nodes.list().forEach(node -> state.markDirty(node.getMetadata().getName()));
     pods.of(set).forEach(state::add);
     return state;

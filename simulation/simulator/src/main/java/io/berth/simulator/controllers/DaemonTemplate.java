@@ -33,9 +33,11 @@ final class DaemonTemplate {
   private final PodSpec spec;
   private final RequiredNodeAffinity affinity;
   private final TolerationSet tolerations;
+  private final boolean comparisonOperators;
 
-  DaemonTemplate(DaemonSet set) {
+  DaemonTemplate(DaemonSet set, boolean comparisonOperators) {
     this.set = set;
+    this.comparisonOperators = comparisonOperators;
     spec = Beans.shallow(Objects.requireNonNullElseGet(set.getSpec().getTemplate().getSpec(), PodSpec::new));
     spec.setTolerations(daemonTolerations(spec));
     affinity = RequiredNodeAffinity.of(spec.getNodeSelector(), spec.getAffinity());
@@ -64,7 +66,7 @@ final class DaemonTemplate {
     String only = spec.getNodeName();
     return (only == null || only.isEmpty() || only.equals(name))
         && affinity.matches(name, Owned.orEmpty(node.getMetadata().getLabels()))
-        && tolerations.firstUntolerated(NodeTaint.listOf(NodeTaints.of(node)), counts) == null;
+        && tolerations.firstUntolerated(NodeTaint.listOf(NodeTaints.of(node)), counts, comparisonOperators) == null;
   }
 
   Pod pod(String node, String revision) {

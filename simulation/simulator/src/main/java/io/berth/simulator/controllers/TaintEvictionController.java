@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.simulator.VirtualTime;
@@ -16,6 +17,8 @@ import java.util.concurrent.Executor;
  * <p>Source: pkg/controller/tainteviction/taint_eviction.go, v1.38.0-rc.0.
  */
 public final class TaintEvictionController extends Restartable<TaintEvictionSession> {
+  private final boolean comparisonOperators;
+
   /**
    * Makes the controller; it does nothing until it is started.
    *
@@ -23,7 +26,13 @@ public final class TaintEvictionController extends Restartable<TaintEvictionSess
    * @param delay from when something has changed to when it is looked at
    */
   public TaintEvictionController(Cluster cluster, Timers timers, Executor executor, Duration delay) {
+    this(cluster, timers, executor, delay, FeatureGates.defaults());
+  }
+
+  /** Creates the controller of a cluster with these gates, which decide whether tolerations may compare numbers. */
+  public TaintEvictionController(Cluster cluster, Timers timers, Executor executor, Duration delay, FeatureGates gates) {
     super(cluster, timers, executor, delay);
+    comparisonOperators = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
   }
 
   /** A controller on simulated time, without delay. */
@@ -33,6 +42,6 @@ public final class TaintEvictionController extends Restartable<TaintEvictionSess
 
   @Override
   protected TaintEvictionSession begin(Session next) {
-    return new TaintEvictionSession(next);
+    return new TaintEvictionSession(next, comparisonOperators);
   }
 }

@@ -4,6 +4,8 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.selector.NodeTaint;
+import io.berth.framework.selector.TolerationSet;
 import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The taint eviction controller from one start to the next stop. Lives on its executor. */
 final class TaintEvictionSession {
   private final Session session;
+  private final boolean comparisonOperators;
   private final WorkQueue<ObjectKey> queue;
   private final Mirror<Pod> pods;
   private final Index<Pod> podsByNode = new Index<>(PodRules::nodeName);
@@ -38,8 +41,9 @@ final class TaintEvictionSession {
   /** The time at which each pod's tolerations end, by UID. As upstream, it stands when other taints with limited tolerations follow. */
   private final Map<String, Instant> due = new HashMap<>();
 
-  TaintEvictionSession(Session session) {
+  TaintEvictionSession(Session session, boolean comparisonOperators) {
     this.session = session;
+    this.comparisonOperators = comparisonOperators;
     this.queue = session.queue(this::reconcile);
     this.nodes = session.mirror(ResourceKind.NODES, this::nodeChanged);
     this.pods = session.mirror(ResourceKind.PODS, this::podChanged);
@@ -59,7 +63,7 @@ final class TaintEvictionSession {
   }
 
   /** Returns the end of the toleration that began first among the limited ones. Of taints of the same time, the shortest stay counts. */
-  private static Optional<Instant> firstEnd(Pod pod, List<Taint> taints) {
+  private Optional<Instant> firstEnd(Pod pod, List<Taint> taints) {
     return taints.stream().map(TaintEvictionSession::added).sorted().flatMap(time -> {
       Duration stays = staysFor(pod, taints.stream().filter(taint -> added(taint).equals(time)).toList());
       return Stream.ofNullable(stays).map(time::plus);
@@ -106,7 +110,7 @@ final class TaintEvictionSession {
   }
 
   /** How long the pod may stay; {@code null} for ever. */
-  private static @Nullable Duration staysFor(Pod pod, List<Taint> taints) {
+  private @Nullable Duration staysFor(Pod pod, List<Taint> taints) {
     long least = Long.MAX_VALUE;
     for (Taint taint : taints) {
       Optional<Toleration> toleration = tolerationOf(pod, taint);
@@ -116,21 +120,10 @@ final class TaintEvictionSession {
   }
 
   /** Returns the first toleration that matches, as upstream's {@code GetMatchingTolerations} does, even if a later one is shorter. */
-  private static Optional<Toleration> tolerationOf(Pod pod, Taint taint) {
-    return pod.getSpec().getTolerations().stream().filter(toleration -> tolerates(toleration, taint)).findFirst();
-  }
-
-  private static boolean tolerates(Toleration toleration, Taint taint) {
-    String effect = toleration.getEffect();
-    if (effect != null && !effect.isEmpty() && !effect.equals(taint.getEffect())) {
-      return false;
-    }
-    String key = toleration.getKey();
-    boolean anyKey = key == null || key.isEmpty();
-    if ("Exists".equals(toleration.getOperator())) {
-      return anyKey || key.equals(taint.getKey());
-    }
-    return !anyKey && key.equals(taint.getKey()) && text(toleration.getValue()).equals(text(taint.getValue()));
+  private Optional<Toleration> tolerationOf(Pod pod, Taint taint) {
+    NodeTaint read = NodeTaint.listOf(List.of(taint)).getFirst();
+    return pod.getSpec().getTolerations().stream()
+        .filter(toleration -> TolerationSet.of(List.of(toleration)).tolerates(read, comparisonOperators)).findFirst();
   }
 
   private CompletionStage<WriteOutcome<Pod>> evict(Pod pod, List<Taint> taints, Duration stays) {
@@ -149,10 +142,6 @@ final class TaintEvictionSession {
 
   private static List<Taint> evicting(@Nullable Node node) {
     return node == null ? List.of() : NodeTaints.of(node).stream().filter(t -> "NoExecute".equals(t.getEffect())).toList();
-  }
-
-  private static String text(@Nullable String value) {
-    return value == null ? "" : value;
   }
 
   private static String uid(Pod pod) {

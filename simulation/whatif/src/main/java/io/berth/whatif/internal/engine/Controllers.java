@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Manifest;
@@ -75,9 +76,9 @@ final class Controllers implements SimulationFeature {
   }
 
   /** Stores the input and starts the controllers of its workloads. */
-  ControlPlane load(SimulationInput input, List<ResourceKind<?>> watched, Problems problems) {
+  ControlPlane load(SimulationInput input, List<ResourceKind<?>> watched, FeatureGates gates, Problems problems) {
     assembly.cluster().extendedResourceToleration(Boolean.TRUE.equals(input.toleratesExtendedResources()));
-    plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, problems);
+    plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, gates, problems);
     kubelets = plane.kubelets();
     plane.nodes().onEviction(this::evictedByDrain);
     plane.refusePodsOf(refusals);

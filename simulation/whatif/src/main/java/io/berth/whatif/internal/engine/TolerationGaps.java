@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.TolerationSet;
@@ -48,10 +49,12 @@ public final class TolerationGaps {
     List<Toleration> tolerations = new ArrayList<>(pod.getSpec().getTolerations());
     tolerations.addAll(ExtendedResourceToleration.missingFrom(pod.getSpec()));
     TolerationSet admitted = TolerationSet.of(tolerations);
+    boolean comparisons = world.configuration().gates().enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
     return world.explanations().explain(Workloads.key(pod)).filter(explanation -> objectors(explanation.preFilter()).isEmpty()).stream()
         .flatMap(explanation -> explanation.nodes().stream())
         .filter(node -> objectors(node.verdicts()).equals(List.of(TaintToleration.NAME)))
-        .anyMatch(node -> admitted.firstUntolerated(taints(world.cluster().node(node.nodeName())), NodeTaint::preventsScheduling) == null);
+        .map(node -> taints(world.cluster().node(node.nodeName())))
+        .anyMatch(taints -> admitted.firstUntolerated(taints, NodeTaint::preventsScheduling, comparisons) == null);
   }
 
   private static List<String> objectors(List<Explanation.Verdict> verdicts) {

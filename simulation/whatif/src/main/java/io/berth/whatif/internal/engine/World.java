@@ -399,7 +399,7 @@ public final class World implements AutoCloseable {
 
   /** Stores the input and starts the controllers of its workloads. */
   public ControlPlane load(SimulationInput input, Problems problems) {
-    ControlPlane plane = controllers.load(input, kinds(), problems);
+    ControlPlane plane = controllers.load(input, kinds(), configuration.gates(), problems);
     jobs.follow(plane);
     evictions.watch(plane.events());
     return plane;

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.plan;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -83,8 +84,10 @@ final class Forecast {
     List<NodeInfo> withoutGpus =
         underWay.nodesWithoutGpus().stream().flatMap(name -> Stream.ofNullable(simulation.world().cluster().node(name)))
             .map(NodeInfo::of).collect(Collectors.toCollection(ArrayList::new));
+    boolean comparisons = simulation.world().configuration().gates().enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
     for (Pod pod : newPods(simulation).filter(each -> !PodStates.isBound(each)).toList()) {
-      takeOneFor(PodInfo.of(pod, simulation.world().requests()), withoutGpus).ifPresent(node -> addUser(node, Workloads.key(pod)));
+      takeOneFor(PodInfo.of(pod, simulation.world().requests()), withoutGpus, comparisons)
+          .ifPresent(node -> addUser(node, Workloads.key(pod)));
     }
   }
 
@@ -104,7 +107,7 @@ final class Forecast {
   }
 
   /** Removes the first of the nodes that would suit the pod once it offers its GPUs, and returns its name. */
-  private static Optional<String> takeOneFor(PodInfo pod, List<NodeInfo> withoutGpus) {
+  private static Optional<String> takeOneFor(PodInfo pod, List<NodeInfo> withoutGpus, boolean comparisons) {
     Resources requests = pod.resources().incoming();
     if (GpuNames.USUAL.count(requests).signum() == 0 && pod.pod().getSpec().getResourceClaims().isEmpty()) {
       return Optional.empty();
@@ -112,7 +115,7 @@ final class Forecast {
     List<ResourceName> others = requests.names().stream().filter(name -> !GpuNames.USUAL.isResource(name)).toList();
     for (NodeInfo node : withoutGpus) {
       if (pod.requiredNodeAffinity().matches(node.name(), node.labels())
-          && pod.tolerations().firstUntolerated(node.taints(), NodeTaint::preventsScheduling) == null
+          && pod.tolerations().firstUntolerated(node.taints(), NodeTaint::preventsScheduling, comparisons) == null
           && others.stream().allMatch(name -> requests.get(name) <= node.allocatable().get(name))) {
         withoutGpus.remove(node);
         return Optional.of(node.name());

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.plan;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -28,18 +29,20 @@ final class PlanCosts {
   private final PlanSnapshot snapshot;
   private final Map<SnapshotPod, String> changes;
   private final Set<String> emptied;
+  private final boolean comparisonOperators;
   private final Map<List<Object>, Map<String, Integer>> counts = new HashMap<>();
   private final Set<PlanCost> costs = new LinkedHashSet<>();
 
-  private PlanCosts(PlanSnapshot snapshot, Map<SnapshotPod, String> changes, Set<String> emptied) {
+  private PlanCosts(PlanSnapshot snapshot, Map<SnapshotPod, String> changes, Set<String> emptied, FeatureGates gates) {
     this.snapshot = snapshot;
     this.changes = changes;
     this.emptied = emptied;
+    comparisonOperators = gates.enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
   }
 
   /** Takes the new node of each pod that changes, which is empty for a pod that loses its node. */
-  static List<PlanCost> of(PlanSnapshot snapshot, Map<SnapshotPod, String> changes, Set<String> emptied) {
-    var comparison = new PlanCosts(snapshot, changes, emptied);
+  static List<PlanCost> of(PlanSnapshot snapshot, Map<SnapshotPod, String> changes, Set<String> emptied, FeatureGates gates) {
+    var comparison = new PlanCosts(snapshot, changes, emptied, gates);
     if (!changes.isEmpty()) {
       List<SnapshotPod> running = snapshot.pods().stream().filter(pod -> !pod.isPending() && pod.occupiesNode()).toList();
       comparison.addDowntime(running);
@@ -90,7 +93,7 @@ final class PlanCosts {
     if (info.preferredNodeAffinity().score(to.name(), to.labels()) < info.preferredNodeAffinity().score(from.name(), from.labels())) {
       add(Kind.LOST_PREFERENCE, pod, "leaves a node that its node affinity prefers, for " + to.name());
     }
-    NodeTaint taint = info.tolerations().firstUntolerated(to.taints(), NodeTaint::discouragesScheduling);
+    NodeTaint taint = info.tolerations().firstUntolerated(to.taints(), NodeTaint::discouragesScheduling, comparisonOperators);
     if (taint != null && !from.taints().contains(taint)) {
       add(Kind.LOST_PREFERENCE, pod, "moves to " + to.name() + ", which has the taint " + taint);
     }

@@ -245,7 +245,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         ? played.nodes()
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
-    List<PlanCost> costs = Stream.concat(PlanCosts.of(snapshot, nodes, emptied).stream(), played.lostAlternatives().stream()).toList();
+    List<PlanCost> costs =
+        Stream.concat(PlanCosts.of(snapshot, nodes, emptied, ordinary.gates()).stream(), played.lostAlternatives().stream()).toList();
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
         costs, drain, cluster.givenPods(), cluster.nodeUids(), cluster.draGpus(), cluster.lacksPods(),
         Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.workload;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class ControlPlane {
   private final InMemoryCluster cluster;
   private final VirtualTime time;
+  private final FeatureGates gates;
   private final Problems problems;
   private final ControllerLoop loop;
   private final SharedInformers informers;
@@ -77,9 +79,10 @@ public final class ControlPlane {
    *
    * @param kinds the kinds that plugins watch
    */
-  public ControlPlane(InMemoryCluster cluster, VirtualTime time, List<ResourceKind<?>> kinds, Problems problems) {
+  public ControlPlane(InMemoryCluster cluster, VirtualTime time, List<ResourceKind<?>> kinds, FeatureGates gates, Problems problems) {
     this.cluster = cluster;
     this.time = time;
+    this.gates = gates;
     this.problems = problems;
     history = new PodHistory(cluster);
     checkpoints = new Checkpoints(history, cluster, time);
@@ -129,7 +132,7 @@ public final class ControlPlane {
     startFor(ResourceKind.STATEFUL_SETS, new StatefulSetController(client, loop, loop, Duration.ZERO));
     Controller volumes = new VolumeController(client, loop, loop, Duration.ZERO);
     VolumeKinds.ALL.forEach(kind -> startFor(kind, volumes));
-    startFor(Workloads.DAEMON_SETS, new DaemonSetController(client, loop, loop, Duration.ZERO));
+    startFor(Workloads.DAEMON_SETS, new DaemonSetController(client, loop, loop, Duration.ZERO, gates));
     startFor(Workloads.JOBS, new JobController(client, loop, loop, Duration.ZERO, time));
     runDue();
     startFor(ResourceKind.POD_DISRUPTION_BUDGETS, DisruptionController.forSnapshot(client, loop, loop));
@@ -157,7 +160,7 @@ public final class ControlPlane {
   /** From now on, nodes are tainted when their conditions change, and {@code NoExecute} taints of nodes and devices evict pods. */
   public void startNodeControllers() {
     Controller lifecycle = new NodeLifecycleController(client, loop, loop, Duration.ZERO);
-    Controller eviction = new TaintEvictionController(client, loop, loop, Duration.ZERO);
+    Controller eviction = new TaintEvictionController(client, loop, loop, Duration.ZERO, gates);
     BiConsumer<Node, Node> changed = (before, node) -> {
       if (!Kubelets.conditions(before).equals(Kubelets.conditions(node))) {
         lifecycle.start();

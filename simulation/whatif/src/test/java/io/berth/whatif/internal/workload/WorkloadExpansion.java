@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.workload;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
@@ -23,7 +24,7 @@ final class WorkloadExpansion {
 
   static Result expand(Inventory inventory, Problems problems) {
     VirtualTime time = VirtualTime.create();
-    var plane = new ControlPlane(InMemoryCluster.on(time), time, List.of(), problems);
+    var plane = new ControlPlane(InMemoryCluster.on(time), time, List.of(), FeatureGates.defaults(), problems);
     Map<Boolean, List<Manifest>> isPod =
         inventory.manifests().stream().map(Workloads::unordered).collect(Collectors.partitioningBy(each -> each.object() instanceof Pod));
     plane.load(isPod.get(false), isPod.get(true));
