@@ -53,11 +53,7 @@ final class FakePodGroups implements PodGroupSource, ResourceEventHandler<Pod> {
 
   private @Nullable PodInfo latest(String key) {
     PodInfo pod = reported.getOrDefault(key, placed.get(placedUids.get(key)));
-    return pod == null || hasEnded(pod) ? null : pod;
-  }
-
-  private static boolean hasEnded(PodInfo pod) {
-    return pod.pod().getStatus() != null && List.of("Succeeded", "Failed").contains(String.valueOf(pod.pod().getStatus().getPhase()));
+    return pod == null || pod.terminal() ? null : pod;
   }
 
   private void cacheChanged(PodInfo pod) {
@@ -69,7 +65,7 @@ final class FakePodGroups implements PodGroupSource, ResourceEventHandler<Pod> {
   }
 
   private void report(PodInfo pod) {
-    index.podEnded(pod.key(), hasEnded(pod) ? pod : null);
+    index.podEnded(pod.key(), pod.terminal() ? pod : null);
     index.podChanged(pod);
   }
 

@@ -11,6 +11,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -59,12 +60,11 @@ public final class QueuePod {
   private QueuePod(Pod pod, String key, String node, PodResources resources, boolean nominated) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
     PodSpec spec = pod.getSpec();
     this.key = key;
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.node = node;
-    this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
+    this.ended = PodPhases.isFinished(pod);
     this.nominated = nominated;
     this.terminating = pod.isMarkedForDeletion();
     this.boundAt = bindingTime(pod);

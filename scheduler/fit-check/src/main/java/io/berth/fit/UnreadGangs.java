@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
+import io.berth.objects.internal.workloads.Jobs;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class UnreadGangs {
     if (pod.getSpec().getSchedulingGroup() != null) {
       return gates.enabled(FeatureGates.GENERIC_WORKLOAD) ? Optional.empty() : Optional.of("enable the feature gate GenericWorkload");
     }
-    if (owners.stream().anyMatch(UnreadGangs::hasGangPolicy)) {
+    if (owners.stream().anyMatch(Jobs::hasGangPolicy)) {
       return Optional.of("a Job's spec.scheduling is not read; give its PodGroup to with(), and name it in the template's schedulingGroup");
     }
     return pluginFor(pod, owners).filter(name -> profile.plugins().stream().noneMatch(plugin -> plugin.name().equals(name)))
@@ -38,11 +38,6 @@ final class UnreadGangs {
     boolean hasMinimum =
         owners.stream().anyMatch(owner -> !annotations(owner).getOrDefault("kai.scheduler/batch-min-member", "1").matches("[01]"));
     return hasMinimum || annotations(pod).containsKey("pod-group-name") ? Optional.of("KaiPodGroups") : Optional.empty();
-  }
-
-  private static boolean hasGangPolicy(HasMetadata owner) {
-    return owner instanceof Job job && Optional.ofNullable(job.getSpec()).map(JobSpec::getScheduling)
-        .map(scheduling -> scheduling.getSchedulingPolicy()).map(policy -> policy.getGang()).isPresent();
   }
 
   private static Map<String, String> annotations(HasMetadata object) {

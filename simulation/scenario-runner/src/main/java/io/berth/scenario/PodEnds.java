@@ -1,6 +1,7 @@
 package io.berth.scenario;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.scenario.internal.WorldObserver;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.LinkedHashMap;
@@ -25,10 +26,9 @@ final class PodEnds implements WorldObserver {
     Map<String, Pod> stillOnNodes = new LinkedHashMap<>();
     for (Pod pod : world.cluster().list(ResourceKind.PODS)) {
       String uid = pod.getMetadata().getUid();
-      String phase = pod.getStatus() == null ? "" : pod.getStatus().getPhase();
-      if ("Succeeded".equals(phase) || "Failed".equals(phase)) {
+      if (PodPhases.isFinished(pod)) {
         if (onNodes.remove(uid) != null) {
-          tell(world, pod, pod.isMarkedForDeletion() ? "ends after its deletion" : "ends as " + phase);
+          tell(world, pod, pod.isMarkedForDeletion() ? "ends after its deletion" : "ends as " + PodPhases.of(pod));
         }
       } else if (!RestInvariants.nodeName(pod).isEmpty()) {
         onNodes.remove(uid);

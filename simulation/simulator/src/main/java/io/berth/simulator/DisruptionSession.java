@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
@@ -209,7 +210,7 @@ final class DisruptionSession {
     Map<String, Integer> counts = new HashMap<>();
     for (Pod pod : covered) {
       OwnerReference owner = OwnerReferences.controllerOf(pod);
-      if (owner != null && !WITHOUT_SCALE.contains(owner.getKind()) && !PodRules.isTerminating(pod) && !PodRules.isFinished(pod)) {
+      if (owner != null && !WITHOUT_SCALE.contains(owner.getKind()) && !PodRules.isTerminating(pod) && !PodPhases.isFinished(pod)) {
         counts.merge(owner.getUid(), 1, Integer::sum);
       }
     }

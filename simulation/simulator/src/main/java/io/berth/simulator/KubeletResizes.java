@@ -6,6 +6,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.RequiredNodeAffinity;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.simulator.internal.ClaimedResources;
 import io.berth.simulator.internal.Mirror;
@@ -182,7 +183,7 @@ final class KubeletResizes {
     List<PendingResizes.Waiting> waiting = new ArrayList<>();
     for (PodRun run : ledger.deferred()) {
       Pod pod = Objects.requireNonNull(pods.get(run.key), "a pod is released when it is deleted");
-      if (!PodRules.isTerminating(pod) && !PodRules.isFinished(pod)) {
+      if (!PodRules.isTerminating(pod) && !PodPhases.isFinished(pod)) {
         waiting.add(new PendingResizes.Waiting(pod, run));
       }
     }

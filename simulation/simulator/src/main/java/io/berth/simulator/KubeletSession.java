@@ -8,6 +8,7 @@ import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;
@@ -109,7 +110,7 @@ final class KubeletSession {
   }
 
   private boolean wasTaken(Pod pod) {
-    return !PodRules.isFinished(pod) && (isRunning(pod) || checkpoints.containsKey(uid(pod)) || !environment.checksNewPods());
+    return !PodPhases.isFinished(pod) && (isRunning(pod) || checkpoints.containsKey(uid(pod)) || !environment.checksNewPods());
   }
 
   private void nodeChanged(ObjectKey key, @Nullable Node before, @Nullable Node after) {
@@ -149,7 +150,7 @@ final class KubeletSession {
   }
 
   private void podChanged(ObjectKey key, @Nullable Pod before, @Nullable Pod after) {
-    if (before != null && (after == null || !uid(before).equals(uid(after)) || PodRules.isFinished(after))) {
+    if (before != null && (after == null || !uid(before).equals(uid(after)) || PodPhases.isFinished(after))) {
       release(before);
     }
     if (after != null && !PodRules.nodeName(after).isEmpty() && environment.serves(after)) {
@@ -167,7 +168,7 @@ final class KubeletSession {
       waitFor(PodRules.nodeName(pod), key);
       return Next.DONE;
     }
-    if (PodRules.isFinished(pod)) {
+    if (PodPhases.isFinished(pod)) {
       return PodRules.isTerminating(pod) && environment.timeToStop(pod).isPresent() ? deleteNow(pod) : Next.DONE;
     }
     PodRun run = runs.get(uid(pod));
@@ -334,7 +335,7 @@ final class KubeletSession {
   }
 
   private static boolean isRunning(Pod pod) {
-    return PodRules.phase(pod).equals("Running");
+    return PodPhases.of(pod).equals("Running");
   }
 
   private Duration until(Instant instant) {

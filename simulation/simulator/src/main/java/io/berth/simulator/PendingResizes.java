@@ -1,19 +1,14 @@
 package io.berth.simulator;
 
-import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.defaults.QosClass;
 import io.berth.simulator.internal.PodRules;
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * In which order a kubelet tries resizes that wait: first those that ask for no more, then by priority, pods that may preempt before
@@ -33,7 +28,7 @@ final class PendingResizes {
             Comparator.comparing((Waiting w) -> asksForMore(w, requests))
                 .thenComparing(w -> -priority(w.pod()))
                 .thenComparing(w -> "Never".equals(w.pod().getSpec().getPreemptionPolicy()))
-                .thenComparing(w -> !isGuaranteed(w.pod()))
+                .thenComparing(w -> QosClass.of(w.pod().getSpec()) != QosClass.GUARANTEED)
                 .thenComparing(w -> since(w.pod()))
                 .thenComparing(w -> w.pod().getMetadata().getUid()))
         .toList();
@@ -49,21 +44,6 @@ final class PendingResizes {
   private static long priority(Pod pod) {
     Integer priority = pod.getSpec().getPriority();
     return priority == null ? 0 : priority;
-  }
-
-  /** Returns whether the pod as a whole, or else each of its containers, has CPU and memory limits that equal its requests. */
-  private static boolean isGuaranteed(Pod pod) {
-    Stream<ResourceRequirements> resources = PodRequests.isPodLevelResourcesSet(pod)
-        ? Stream.of(pod.getSpec().getResources())
-        : Stream.concat(pod.getSpec().getContainers().stream(), pod.getSpec().getInitContainers().stream()).map(Container::getResources);
-    return resources.allMatch(r -> r != null && isLimited(r, "cpu") && isLimited(r, "memory"));
-  }
-
-  private static boolean isLimited(ResourceRequirements resources, String name) {
-    Map<String, Quantity> limits = resources.getLimits();
-    Quantity limit = limits.get(name);
-    Quantity request = resources.getRequests().getOrDefault(name, limit);
-    return limit != null && request.getNumericalAmount().compareTo(limit.getNumericalAmount()) == 0;
   }
 
   private static String since(Pod pod) {

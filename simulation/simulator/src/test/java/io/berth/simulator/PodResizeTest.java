@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.simulator.internal.PodRules;
 import io.berth.testkit.PodFixture;
@@ -323,7 +324,7 @@ class PodResizeTest {
     resize("p", "5");
     seconds(10);
     Pod ended = cluster.pod("p");
-    assertThat(PodRules.phase(ended)).isEqualTo("Failed");
+    assertThat(PodPhases.of(ended)).isEqualTo("Failed");
     assertThat(pending("p")).isNull();
     assertThat(PodRules.isReady(ended)).isFalse();
   }
@@ -334,7 +335,7 @@ class PodResizeTest {
     kubelet = started(KubeletOptions.defaults().withReadyDelay(Duration.ofSeconds(20)));
     cluster.create(node("n").cpu("4").obj());
     running(pod("p").cpu("1"));
-    assertThat(PodRules.phase(cluster.pod("p"))).isEqualTo("Running");
+    assertThat(PodPhases.of(cluster.pod("p"))).isEqualTo("Running");
     assertThat(PodRules.isReady(cluster.pod("p"))).isFalse();
     seconds(20);
     assertThat(PodRules.isReady(cluster.pod("p"))).isTrue();
@@ -349,10 +350,10 @@ class PodResizeTest {
     cluster.delete(cluster.pod("p"));
     seconds(60);
     assertThat(cluster.pod("p")).isNotNull();
-    assertThat(PodRules.phase(cluster.pod("q"))).isEqualTo("Pending");
+    assertThat(PodPhases.of(cluster.pod("q"))).isEqualTo("Pending");
     kubelet.reconnect("n");
     seconds(2);
     assertThat(cluster.pod("p")).isNull();
-    assertThat(PodRules.phase(cluster.pod("q"))).isEqualTo("Running");
+    assertThat(PodPhases.of(cluster.pod("q"))).isEqualTo("Running");
   }
 }

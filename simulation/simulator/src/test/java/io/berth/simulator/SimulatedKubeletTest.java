@@ -5,6 +5,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.internal.Mirror;
@@ -38,7 +39,7 @@ class SimulatedKubeletTest {
           KubeletOptions.defaults().withStartDelay(Duration.ofSeconds(2)).withTerminationDelay(Duration.ofSeconds(5)));
 
   private String phase(String name) {
-    return PodRules.phase(cluster.pod(name));
+    return PodPhases.of(cluster.pod(name));
   }
 
   private void seconds(int seconds) {
@@ -55,7 +56,7 @@ class SimulatedKubeletTest {
     assertThat(phase("p")).isEqualTo("Pending");
     seconds(1);
     Pod running = cluster.pod("p");
-    assertThat(PodRules.phase(running)).isEqualTo("Running");
+    assertThat(PodPhases.of(running)).isEqualTo("Running");
     assertThat(PodRules.isReady(running)).isTrue();
     assertThat(running.getStatus().getStartTime()).isEqualTo("2026-01-01T00:00:00Z");
     seconds(60);
@@ -196,7 +197,7 @@ class SimulatedKubeletTest {
 
     assertThat(cluster.pod("p")).isNull();
     Pod last = versions.get(versions.size() - 2);
-    assertThat(PodRules.phase(last)).isEqualTo(phase);
+    assertThat(PodPhases.of(last)).isEqualTo(phase);
     assertThat(last.getStatus().getContainerStatuses().get(0).getState().getTerminated().getExitCode()).isEqualTo(exitCode);
   }
 
@@ -298,7 +299,7 @@ class SimulatedKubeletTest {
     time.runUntilIdle(Duration.ofHours(1));
     StringBuilder all = new StringBuilder();
     for (Pod p : cluster.list(ResourceKind.PODS)) {
-      all.append(p.getMetadata().getName()).append(p.getMetadata().getResourceVersion()).append(PodRules.phase(p));
+      all.append(p.getMetadata().getName()).append(p.getMetadata().getResourceVersion()).append(PodPhases.of(p));
     }
     return all.toString();
   }

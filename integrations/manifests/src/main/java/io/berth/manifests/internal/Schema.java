@@ -1,5 +1,6 @@
 package io.berth.manifests.internal;
 
+import io.berth.objects.internal.PodPhases;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
@@ -97,7 +98,7 @@ final class Schema {
 
   /** Keeps the reason for a wait, and the end of a finished pod's containers. An empty state would not count as unknown. */
   private static void dropUnreadStates(PodStatus status) {
-    boolean isFinished = "Succeeded".equals(status.getPhase()) || "Failed".equals(status.getPhase());
+    boolean isFinished = PodPhases.isFinished(status);
     for (var containers : List.of(status.getInitContainerStatuses(), status.getContainerStatuses(), status.getEphemeralContainerStatuses())) {
       for (ContainerStatus container : containers) {
         ContainerState state = container.getState();

@@ -6,6 +6,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.PodPhases;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.PodDevices;
@@ -70,7 +71,7 @@ public final class PlainObjects {
     if (!given.getSpec().getResourceClaims().isEmpty()) {
       throw new IllegalArgumentException("pod " + key + " has resource claims" + USE_WHAT_IF);
     }
-    if (given.getStatus() == null || !List.of("Succeeded", "Failed").contains(String.valueOf(given.getStatus().getPhase()))) {
+    if (!PodPhases.isFinished(given)) {
       Pod pod = given.edit().editMetadata().withNamespace(namespace).withUid(uid).endMetadata().build();
       pods.put(key, PodInfo.of(pod, EffectiveRequests.upstream()));
     }

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.objects.internal.workloads.Jobs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -30,7 +31,7 @@ record JobEnd(boolean failed, @Nullable String reason, @Nullable String message)
   }
 
   static boolean isFinished(Job job) {
-    return condition(job, "Complete").or(() -> condition(job, "Failed")).isPresent();
+    return Jobs.condition(job, "Complete", "Failed").isPresent();
   }
 
   /**
@@ -39,14 +40,14 @@ record JobEnd(boolean failed, @Nullable String reason, @Nullable String message)
    * @param overdue whether the Job's deadline has passed
    */
   static Optional<JobEnd> of(Job job, JobTally tally, List<Pod> pods, boolean overdue) {
-    Optional<JobCondition> decided = condition(job, SUCCESS_CRITERIA_MET).or(() -> condition(job, FAILURE_TARGET));
+    Optional<JobCondition> decided = Jobs.condition(job, SUCCESS_CRITERIA_MET).or(() -> Jobs.condition(job, FAILURE_TARGET));
     if (decided.isPresent()) {
       return decided.map(each -> new JobEnd(FAILURE_TARGET.equals(each.getType()), each.getReason(), each.getMessage()));
     }
     if (tally.fatalFailure() != null) {
       return failure("PodFailurePolicy", tally.fatalFailure());
     }
-    if (tally.failures(job) > JobSpecs.backoffLimit(job) || hasRestartedTooOften(job, pods)) {
+    if (tally.failures(job) > Jobs.backoffLimit(job.getSpec()) || hasRestartedTooOften(job, pods)) {
       return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
     }
     boolean complete = hasAllCompletions(job, tally) && (JobSpecs.isSuspended(job) || OwnedPods.active(pods).isEmpty());
@@ -61,7 +62,7 @@ record JobEnd(boolean failed, @Nullable String reason, @Nullable String message)
   private static boolean hasRestartedTooOften(Job job, List<Pod> pods) {
     PodTemplateSpec template = job.getSpec().getTemplate();
     return template != null && template.getSpec() != null && "OnFailure".equals(template.getSpec().getRestartPolicy())
-        && PodFailures.restarts(pods) >= Math.max(1, JobSpecs.backoffLimit(job));
+        && PodFailures.restarts(pods) >= Math.max(1, Jobs.backoffLimit(job.getSpec()));
   }
 
   private static boolean hasAllCompletions(Job job, JobTally tally) {
@@ -94,11 +95,6 @@ record JobEnd(boolean failed, @Nullable String reason, @Nullable String message)
     BitSet listed = JobPods.parse(rule.getSucceededIndexes());
     long found = listed.stream().filter(completed::get).count();
     return found > 0 && (found == listed.cardinality() || (count != null && found >= count));
-  }
-
-  private static Optional<JobCondition> condition(Job job, String type) {
-    List<JobCondition> all = job.getStatus() == null ? List.of() : job.getStatus().getConditions();
-    return all.stream().filter(each -> type.equals(each.getType()) && "True".equals(each.getStatus())).findFirst();
   }
 
   private static Optional<JobEnd> failure(String reason, @Nullable String message) {

@@ -2,6 +2,8 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.Timers;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
@@ -108,7 +110,7 @@ final class JobSession {
     if (surplus.isEmpty() && wanted < active.size()) {
       surplus = Victims.inOrder(active, active, session.timers().now()).subList(0, active.size() - wanted);
     }
-    List<Pod> present = JobSpecs.waitsForTermination(job) ? all.stream().filter(pod -> !PodRules.isFinished(pod)).toList() : active;
+    List<Pod> present = Jobs.awaitsTermination(job.getSpec()) ? all.stream().filter(pod -> !PodPhases.isFinished(pod)).toList() : active;
     if (!surplus.isEmpty()) {
       surplus.forEach(tally::release);
       pods.delete(job, surplus, sync);
@@ -156,7 +158,7 @@ final class JobSession {
   private JobStatus status(Job job, JobTally tally, List<Pod> all, @Nullable JobEnd end) {
     JobStatus status = job.getStatus() == null ? new JobStatus() : Beans.shallow(job.getStatus());
     List<Pod> active = OwnedPods.active(all);
-    int unfinished = (int) all.stream().filter(pod -> !PodRules.isFinished(pod)).count();
+    int unfinished = (int) all.stream().filter(pod -> !PodPhases.isFinished(pod)).count();
     status.setActive(orAbsent(active.size()));
     status.setReady((int) active.stream().filter(PodRules::isReady).count());
     status.setTerminating(unfinished - active.size());

@@ -9,8 +9,6 @@ import java.util.Objects;
  * <p>Source: pkg/apis/batch/v1/defaults.go, v1.38.0-rc.0.
  */
 final class JobSpecs {
-  private static final int DEFAULT_BACKOFF_LIMIT = 6;
-
   private JobSpecs() {}
 
   static boolean isIndexed(Job job) {
@@ -32,14 +30,5 @@ final class JobSpecs {
 
   static boolean hasLimitPerIndex(Job job) {
     return isIndexed(job) && job.getSpec().getBackoffLimitPerIndex() != null;
-  }
-
-  static int backoffLimit(Job job) {
-    return Objects.requireNonNullElse(job.getSpec().getBackoffLimit(), hasLimitPerIndex(job) ? Integer.MAX_VALUE : DEFAULT_BACKOFF_LIMIT);
-  }
-
-  /** Returns whether a terminating pod is replaced only when it has ended. */
-  static boolean waitsForTermination(Job job) {
-    return "Failed".equals(job.getSpec().getPodReplacementPolicy()) || job.getSpec().getPodFailurePolicy() != null;
   }
 }

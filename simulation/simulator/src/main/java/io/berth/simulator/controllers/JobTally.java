@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -228,7 +229,7 @@ final class JobTally {
   }
 
   private static boolean hasSucceeded(Pod pod) {
-    return PodRules.phase(pod).equals("Succeeded");
+    return PodPhases.of(pod).equals("Succeeded");
   }
 
   private static String uid(Pod pod) {

@@ -7,6 +7,8 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.controllers.NodeDrain.Wish;
 import io.berth.simulator.internal.Mirror;
@@ -30,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /** A drain from one start to the next stop. Lives on its executor. */
 final class NodeDrainSession {
   private static final Duration RETRY = Duration.ofSeconds(5);
-  private static final NodeTaint CORDON = new NodeTaint("node.kubernetes.io/unschedulable", "", NodeTaint.NO_SCHEDULE);
 
   private final Session session;
   private final Map<String, Wish> wishes;
@@ -79,14 +80,15 @@ final class NodeDrainSession {
   }
 
   private static boolean ignoredCordon(@Nullable Pod before, Pod after) {
-    return before == null || (PodRules.nodeName(before).isEmpty() && TolerationSet.of(after.getSpec().getTolerations()).tolerates(CORDON));
+    return before == null
+        || (PodRules.nodeName(before).isEmpty() && TolerationSet.of(after.getSpec().getTolerations()).tolerates(NodeTaint.UNSCHEDULABLE));
   }
 
   private static boolean isNews(@Nullable Pod before, @Nullable Pod after) {
     return before == null
         || after == null
         || !PodRules.nodeName(before).equals(PodRules.nodeName(after))
-        || PodRules.isFinished(before) != PodRules.isFinished(after);
+        || PodPhases.isFinished(before) != PodPhases.isFinished(after);
   }
 
   private Next reconcile(String name) {
@@ -95,7 +97,7 @@ final class NodeDrainSession {
     if (node == null || wish == null) {
       return Next.DONE;
     }
-    boolean closed = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
+    boolean closed = NodeStates.isCordoned(node);
     if (closed == (wish == Wish.OPEN)) {
       return new Next.Answered(session.cluster().update(ResourceKind.NODES, with(node, !closed)), Duration.ZERO);
     }
@@ -129,7 +131,7 @@ final class NodeDrainSession {
     if (OwnerReferences.hasControllerOfKind(pod, "DaemonSet")) {
       return false;
     }
-    return !PodRules.isFinished(pod) && !Owned.orEmpty(pod.getMetadata().getAnnotations()).containsKey("kubernetes.io/config.mirror");
+    return !PodPhases.isFinished(pod) && !Owned.orEmpty(pod.getMetadata().getAnnotations()).containsKey("kubernetes.io/config.mirror");
   }
 
   private static Node with(Node node, boolean unschedulable) {

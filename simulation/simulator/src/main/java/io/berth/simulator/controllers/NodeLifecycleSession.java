@@ -3,6 +3,8 @@ package io.berth.simulator.controllers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.NodeConditions;
@@ -63,7 +65,7 @@ final class NodeLifecycleSession {
     podsByNode.changed(key, before, after);
     if (after != null && PodRules.isReady(after) && (before == null || !PodRules.isReady(before))) {
       Node node = nodes.get(new ObjectKey("", PodRules.nodeName(after)));
-      if (node != null && !isReady(node)) {
+      if (node != null && !NodeStates.isReady(node)) {
         queue.add(PodRules.nodeName(after));
       }
     }
@@ -93,10 +95,10 @@ final class NodeLifecycleSession {
       next.setSpec(spec);
       return new Next.Answered(session.cluster().update(ResourceKind.NODES, next), again);
     }
-    if (!isReady(node)) {
+    if (!NodeStates.isReady(node)) {
       List<CompletionStage<? extends WriteOutcome<?>>> writes = new ArrayList<>();
       for (Pod pod : podsByNode.get(name)) {
-        if (PodRules.isReady(pod) && !PodRules.isFinished(pod)) {
+        if (PodRules.isReady(pod) && !PodPhases.isFinished(pod)) {
           writes.add(session.cluster().updateStatus(ResourceKind.PODS, notReady(pod)));
         }
       }
@@ -105,11 +107,6 @@ final class NodeLifecycleSession {
       }
     }
     return again == null ? Next.DONE : new Next.After(again);
-  }
-
-  private static boolean isReady(Node node) {
-    String ready = NodeConditions.status(node, "Ready");
-    return ready == null || ready.equals("True");
   }
 
   private Pod notReady(Pod pod) {

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.simulator.internal.NodeConditions;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -9,8 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The taints that follow from a node's conditions. Pure.
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeTaints {
   static final String NOT_READY = "node.kubernetes.io/not-ready";
   static final String UNREACHABLE = "node.kubernetes.io/unreachable";
-  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
   private static final String UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
   private static final Map<String, String> SHORTAGES = new LinkedHashMap<>();
 
@@ -37,12 +35,6 @@ final class NodeTaints {
     return node.getSpec() == null ? List.of() : node.getSpec().getTaints();
   }
 
-  /** Returns whether the node is not ready, and has the taint by which an administrator says that it is shut down. */
-  static boolean isOutOfService(@Nullable Node node) {
-    return node != null && of(node).stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()))
-        && !Objects.requireNonNullElse(NodeConditions.status(node, "Ready"), "True").equals("True");
-  }
-
   /** The taints that the node should have; those of others stay, and those that are there already stay as they are. */
   static List<Taint> wanted(Node node, Instant now) {
     List<Taint> result = new ArrayList<>(of(node));
@@ -55,7 +47,7 @@ final class NodeTaints {
     set(result, UNREACHABLE, "NoExecute", unreachable, now);
     SHORTAGES.forEach(
         (condition, key) -> set(result, key, "NoSchedule", "True".equals(NodeConditions.status(node, condition)), now));
-    boolean cordoned = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
+    boolean cordoned = NodeStates.isCordoned(node);
     set(result, UNSCHEDULABLE, "NoSchedule", cordoned, now);
     return List.copyOf(result);
   }

@@ -3,6 +3,7 @@ package io.berth.simulator.controllers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -104,7 +105,7 @@ final class OwnedPods {
   }
 
   static boolean isActive(Pod pod) {
-    return !PodRules.isFinished(pod) && !PodRules.isTerminating(pod);
+    return !PodPhases.isFinished(pod) && !PodRules.isTerminating(pod);
   }
 
   /** Returns the pod of this name, whatever its owner. */

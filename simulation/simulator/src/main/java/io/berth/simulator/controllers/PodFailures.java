@@ -2,6 +2,8 @@ package io.berth.simulator.controllers;
 
 import io.berth.objects.internal.Beans;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -47,8 +49,8 @@ final class PodFailures {
   private PodFailures() {}
 
   static boolean hasFailed(Job job, Pod pod) {
-    return PodRules.phase(pod).equals("Failed")
-        || (PodRules.isTerminating(pod) && !PodRules.isFinished(pod) && !JobSpecs.waitsForTermination(job));
+    return PodPhases.of(pod).equals("Failed")
+        || (PodRules.isTerminating(pod) && !PodPhases.isFinished(pod) && !Jobs.awaitsTermination(job.getSpec()));
   }
 
   static Verdict judge(Job job, Pod pod) {
@@ -105,7 +107,7 @@ final class PodFailures {
 
   /** Returns the state in which a finalizer would have kept a pod that was just removed. If it still ran, its containers were killed. */
   static Pod afterRemoval(Pod pod, Instant now) {
-    if (PodRules.isFinished(pod)) {
+    if (PodPhases.isFinished(pod)) {
       return pod;
     }
     String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
@@ -124,7 +126,7 @@ final class PodFailures {
 
   /** Returns how often the containers of the unfinished pods have been restarted. */
   static long restarts(List<Pod> pods) {
-    return pods.stream().filter(pod -> !PodRules.isFinished(pod)).flatMap(PodFailures::containers)
+    return pods.stream().filter(pod -> !PodPhases.isFinished(pod)).flatMap(PodFailures::containers)
         .mapToLong(container -> Objects.requireNonNullElse(container.getRestartCount(), 0)).sum();
   }
 

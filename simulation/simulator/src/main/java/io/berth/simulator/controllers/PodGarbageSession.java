@@ -4,6 +4,8 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -62,7 +64,7 @@ final class PodGarbageSession {
     if (after != null) {
       missedSince.remove(key.name());
     }
-    if (after == null || (NodeTaints.isOutOfService(after) && !NodeTaints.isOutOfService(before))) {
+    if (after == null || (NodeStates.isOutOfService(after) && !NodeStates.isOutOfService(before))) {
       pods.list().stream()
           .filter(pod -> PodRules.nodeName(pod).equals(key.name()))
           .forEach(pod -> queue.add(ObjectKey.of(pod)));
@@ -70,11 +72,11 @@ final class PodGarbageSession {
   }
 
   private void podChanged(ObjectKey key, @Nullable Pod before, @Nullable Pod after) {
-    if (before != null && PodRules.isFinished(before)) {
+    if (before != null && PodPhases.isFinished(before)) {
       ended.remove(Ended.of(before));
     }
     if (after != null) {
-      if (PodRules.isFinished(after)) {
+      if (PodPhases.isFinished(after)) {
         ended.add(Ended.of(after));
       }
       queue.add(key);
@@ -98,16 +100,16 @@ final class PodGarbageSession {
       Duration left = Duration.between(session.timers().now(), since.plus(QUARANTINE));
       return left.isNegative() || left.isZero() ? new Next.Answered(failAndDelete(pod, true)) : new Next.After(left);
     }
-    if (PodRules.isTerminating(pod) && NodeTaints.isOutOfService(nodes.get(new ObjectKey("", node)))) {
+    if (PodRules.isTerminating(pod) && NodeStates.isOutOfService(nodes.get(new ObjectKey("", node)))) {
       return new Next.Answered(failAndDelete(pod, false));
     }
-    boolean oldest = ended.size() > MOST_ENDED && PodRules.isFinished(pod) && ended.first().key().equals(key);
+    boolean oldest = ended.size() > MOST_ENDED && PodPhases.isFinished(pod) && ended.first().key().equals(key);
     return oldest ? new Next.Answered(delete(pod)) : Next.DONE;
   }
 
   /** Says that the pod has failed, so that whoever owns it counts it, and deletes it. */
   private CompletionStage<WriteOutcome<Pod>> failAndDelete(Pod pod, boolean orphan) {
-    if (PodRules.isFinished(pod)) {
+    if (PodPhases.isFinished(pod)) {
       return delete(pod);
     }
     PodCondition target = new PodCondition();

@@ -3,6 +3,7 @@ package io.berth.simulator.controllers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
@@ -64,7 +65,7 @@ final class ReplicaSetSession {
     pods.scale(set, set.getSpec().getTemplate(), set.getSpec().getReplicas(), active, () -> relatedPods(set), sync);
     int available = (int) active.stream().filter(pod -> sync.isAvailable(pod, set.getSpec().getMinReadySeconds())).count();
     ReplicaSetStatus status = status(set, active, available);
-    status.setTerminatingReplicas((int) all.stream().filter(pod -> !PodRules.isFinished(pod)).count() - active.size());
+    status.setTerminatingReplicas((int) all.stream().filter(pod -> !PodPhases.isFinished(pod)).count() - active.size());
     if (active.size() == Rollout.wanted(set) && !scaled.contains(key)) {
       return sync.finish(ResourceKind.REPLICA_SETS, set, status);
     }

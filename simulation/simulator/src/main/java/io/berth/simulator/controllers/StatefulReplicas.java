@@ -2,6 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -91,7 +92,7 @@ final class StatefulReplicas {
       Pod pod = at(index);
       if (pod == null) {
         missing.add(index);
-      } else if (PodRules.isFinished(pod) && mayDelete(pod)) {
+      } else if (PodPhases.isFinished(pod) && mayDelete(pod)) {
         finished.add(pod);
       }
       blocked = ordered ? !isAvailable(pod) : missing.size() == OwnedPods.BURST;

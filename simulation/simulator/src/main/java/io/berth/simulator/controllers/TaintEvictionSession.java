@@ -7,6 +7,7 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
@@ -92,7 +93,7 @@ final class TaintEvictionSession {
 
   private Next reconcile(ObjectKey key) {
     Pod pod = pods.get(key);
-    if (pod == null || PodRules.isTerminating(pod) || PodRules.isFinished(pod)) {
+    if (pod == null || PodRules.isTerminating(pod) || PodPhases.isFinished(pod)) {
       return Next.DONE;
     }
     List<Taint> taints = evicting(nodes.get(new ObjectKey("", PodRules.nodeName(pod))));

@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -57,7 +58,7 @@ final class Victims {
   }
 
   private static int phaseRank(Pod pod) {
-    return switch (PodRules.phase(pod)) {
+    return switch (PodPhases.of(pod)) {
       case "Running" -> 2;
       case "Unknown" -> 1;
       default -> 0;

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.ClaimTemplates;
 import io.berth.objects.internal.volumes.PodVolumes;
@@ -91,7 +92,7 @@ final class VolumeUsers {
 
   private Next reconcilePod(ObjectKey key) {
     Pod pod = pods.get(key);
-    use(key, pod == null || PodRules.isFinished(pod) || PodRules.nodeName(pod).isEmpty() ? List.of() : slots(pod));
+    use(key, pod == null || PodPhases.isFinished(pod) || PodRules.nodeName(pod).isEmpty() ? List.of() : slots(pod));
     for (ObjectKey name : ephemeral.getOrDefault(key, Set.of())) {
       PersistentVolumeClaim claim = claims.get(name);
       if (claim != null && !claim.isMarkedForDeletion() && (pod == null || !OwnerReferences.isControlledBy(claim, pod))) {

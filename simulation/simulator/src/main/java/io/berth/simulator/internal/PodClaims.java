@@ -1,5 +1,6 @@
 package io.berth.simulator.internal;
 
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.defaults.ClaimTemplates;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -138,6 +139,6 @@ public final class PodClaims {
 
   /** Whether none of the pod's containers runs or ever will. */
   public static boolean isDone(Pod pod) {
-    return PodRules.isFinished(pod) || PodRules.isTerminating(pod) && PodRules.nodeName(pod).isEmpty();
+    return PodPhases.isFinished(pod) || PodRules.isTerminating(pod) && PodRules.nodeName(pod).isEmpty();
   }
 }

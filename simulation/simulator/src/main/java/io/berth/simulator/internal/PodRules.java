@@ -2,6 +2,7 @@ package io.berth.simulator.internal;
 
 import io.berth.objects.internal.Beans;
 import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.PodPhases;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
@@ -61,7 +62,7 @@ public final class PodRules {
 
   /** How long the pod may take to end when it is deleted now. */
   public static long gracePeriod(Pod pod, @Nullable Long wanted) {
-    if (nodeName(pod).isEmpty() || isFinished(pod)) {
+    if (nodeName(pod).isEmpty() || PodPhases.isFinished(pod)) {
       return 0;
     }
     Long seconds = wanted != null ? wanted : pod.getSpec().getTerminationGracePeriodSeconds();
@@ -74,16 +75,6 @@ public final class PodRules {
   public static String nodeName(Pod pod) {
     String name = pod.getSpec() == null ? null : pod.getSpec().getNodeName();
     return name == null ? "" : name;
-  }
-
-  public static String phase(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return phase == null ? "" : phase;
-  }
-
-  public static boolean isFinished(Pod pod) {
-    String phase = phase(pod);
-    return phase.equals("Succeeded") || phase.equals("Failed");
   }
 
   public static boolean isTerminating(Pod pod) {

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.internal.PodClaims;
@@ -206,7 +207,7 @@ public final class RecordingPlayer {
   }
 
   static boolean endsPod(Change change) {
-    return change.object() instanceof Pod pod && (change.type() == Type.DELETE || isFinished(pod));
+    return change.object() instanceof Pod pod && (change.type() == Type.DELETE || PodPhases.isFinished(pod));
   }
 
   /** Ends the pods that leave before the recording removes them, as victims do whose grace period is over. */
@@ -287,7 +288,7 @@ public final class RecordingPlayer {
   }
 
   private void add(HasMetadata object, Listener listener) {
-    if (!(object instanceof Pod pod) || !nodeName(pod).isEmpty() || isFinished(pod) || !served.test(pod)) {
+    if (!(object instanceof Pod pod) || !nodeName(pod).isEmpty() || PodPhases.isFinished(pod) || !served.test(pod)) {
       cluster.create(object);
       return;
     }
@@ -323,7 +324,7 @@ public final class RecordingPlayer {
     if (there == null) {
       return; // this replay has just evicted it
     }
-    if (isFinished(recorded)) {
+    if (PodPhases.isFinished(recorded)) {
       end(there, listener);
     }
     if (mode == Mode.FOLLOW) {
@@ -374,7 +375,7 @@ public final class RecordingPlayer {
     status.setConditions(conditions);
     status.setExtendedResourceClaimStatus(known == null ? null : known.getExtendedResourceClaimStatus());
     status.setNominatedNodeName(known == null ? null : known.getNominatedNodeName());
-    if (!isFinished(recorded) && (there == null || nodeName(there).isEmpty() || nodeName(recorded).isEmpty())) {
+    if (!PodPhases.isFinished(recorded) && (there == null || nodeName(there).isEmpty() || nodeName(recorded).isEmpty())) {
       status.setPhase("Pending"); // nothing can have started it
       status.setStartTime(null);
       conditions.removeIf(condition -> "Ready".equals(condition.getType()));
@@ -389,10 +390,5 @@ public final class RecordingPlayer {
   private static String nodeName(Pod pod) {
     String name = pod.getSpec() == null ? null : pod.getSpec().getNodeName();
     return name == null ? "" : name;
-  }
-
-  private static boolean isFinished(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return "Succeeded".equals(phase) || "Failed".equals(phase);
   }
 }

@@ -4,6 +4,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.internal.Mirror;
@@ -55,7 +56,7 @@ final class FirstFit extends Restartable<FirstFit.Binding> {
 
     private long used(String node) {
       return pods.list().stream()
-          .filter(pod -> PodRules.nodeName(pod).equals(node) && !PodRules.isFinished(pod))
+          .filter(pod -> PodRules.nodeName(pod).equals(node) && !PodPhases.isFinished(pod))
           .mapToLong(pod -> EffectiveRequests.upstream().of(pod).onNode().get(ResourceName.CPU))
           .sum();
     }

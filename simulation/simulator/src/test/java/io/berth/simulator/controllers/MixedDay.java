@@ -5,6 +5,7 @@ import static io.berth.testkit.Fixtures.pdb;
 
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.Controller;
 import io.berth.simulator.DisruptionController;
 import io.berth.simulator.InMemoryCluster;
@@ -179,7 +180,7 @@ final class MixedDay {
   }
 
   private void resizeOne(String cpu) {
-    List<Pod> running = cluster.list(ResourceKind.PODS).stream().filter(pod -> PodRules.phase(pod).equals("Running")).toList();
+    List<Pod> running = cluster.list(ResourceKind.PODS).stream().filter(pod -> PodPhases.of(pod).equals("Running")).toList();
     if (!running.isEmpty()) {
       cluster.update(
           new PodBuilder(running.get(random.nextInt(running.size())))
@@ -269,7 +270,7 @@ final class MixedDay {
     log.add(time.now() + " " + what + " " + (object instanceof Lease ? object.getMetadata().getResourceVersion() : object));
     if (object instanceof Pod pod) {
       runs.remove(uid(pod));
-      if (!what.equals("-") && PodRules.phase(pod).equals("Running")) {
+      if (!what.equals("-") && PodPhases.of(pod).equals("Running")) {
         Quantity cpu = pod.getStatus().getContainerStatuses().get(0).getAllocatedResources().get("cpu");
         runs.put(uid(pod), Map.entry(PodRules.nodeName(pod), cpu.getNumericalAmount().intValue()));
       }

@@ -6,6 +6,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.DisruptionController;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
@@ -164,7 +165,7 @@ class NodesScenarioTest {
     seconds(30);
     cluster.create(node("n").cpu("4").condition("Ready", "True", "ready", "KubeletReady").obj());
     seconds(120);
-    assertThat(PodRules.phase(cluster.pod("p"))).isEqualTo("Running");
+    assertThat(PodPhases.of(cluster.pod("p"))).isEqualTo("Running");
   }
 
   @Test

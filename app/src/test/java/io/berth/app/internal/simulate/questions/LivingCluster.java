@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.Session;
@@ -323,7 +324,7 @@ final class LivingCluster implements AutoCloseable {
   }
 
   private Stream<Pod> pods() {
-    return cluster.list(ResourceKind.PODS).stream().filter(pod -> !appOf(pod).equals("agent") && !PodStates.isFinished(pod));
+    return cluster.list(ResourceKind.PODS).stream().filter(pod -> !appOf(pod).equals("agent") && !PodPhases.isFinished(pod));
   }
 
   private static String appOf(Pod pod) {

@@ -1,8 +1,6 @@
 package io.berth.objects.internal.defaults;
 
-import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinity;
@@ -34,8 +32,8 @@ final class QuotaScopes {
     return switch (String.valueOf(scope.getScopeName())) {
       case "Terminating" -> spec.getActiveDeadlineSeconds() != null;
       case "NotTerminating" -> spec.getActiveDeadlineSeconds() == null;
-      case "BestEffort" -> isBestEffort(spec);
-      case "NotBestEffort" -> !isBestEffort(spec);
+      case "BestEffort" -> QosClass.of(spec) == QosClass.BEST_EFFORT;
+      case "NotBestEffort" -> QosClass.of(spec) != QosClass.BEST_EFFORT;
       case "PriorityClass" -> matchesClass(scope, Objects.requireNonNullElse(spec.getPriorityClassName(), ""));
       case "CrossNamespacePodAffinity" -> spec.getAffinity() != null && crossesNamespaces(spec.getAffinity());
       default -> false;
@@ -50,13 +48,6 @@ final class QuotaScopes {
       case "NotIn" -> !scope.getValues().contains(name);
       default -> false;
     };
-  }
-
-  private static boolean isBestEffort(PodSpec spec) {
-    return Stream.concat(Stream.ofNullable(spec.getResources()), PodAmounts.containers(spec).map(Container::getResources))
-        .map(PodAmounts::of)
-        .flatMap(amounts -> Stream.of(amounts.requests(), amounts.limits()))
-        .allMatch(amounts -> Stream.of("cpu", "memory").allMatch(name -> amounts.getOrDefault(name, ExactQuantity.ZERO).isZero()));
   }
 
   private static boolean crossesNamespaces(Affinity affinity) {

@@ -3,6 +3,7 @@ package io.berth.objects.internal.defaults;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.resource.PodResourcesOptions;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -44,7 +45,7 @@ final class QuotaUsage {
   /** Returns the charge of an object, given the extended resources of the device classes that have one. */
   static Map<String, ExactQuantity> of(ResourceKind<?> kind, HasMetadata object, Map<String, String> resourceByClass) {
     var usage = new HashMap<>(ofExistence(kind));
-    if (object instanceof Pod pod && !isFinished(pod)) {
+    if (object instanceof Pod pod && !PodPhases.isFinished(pod)) {
       usage.put(kind.plural(), ONE);
       usage.putAll(of(PodAmounts.of(pod, WITH_STATUS)));
     } else if (object instanceof ReplicationController) {
@@ -88,11 +89,6 @@ final class QuotaUsage {
     return extendedResource == null || "true".equals(annotations.get("resource.kubernetes.io/extended-resource-claim"))
         ? List.of(devices)
         : List.of(devices, "requests." + extendedResource, "requests.deviceclass.resource.kubernetes.io/" + deviceClass);
-  }
-
-  private static boolean isFinished(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return "Succeeded".equals(phase) || "Failed".equals(phase);
   }
 
   private static Map<String, Long> devicesByClass(DeviceRequest request) {

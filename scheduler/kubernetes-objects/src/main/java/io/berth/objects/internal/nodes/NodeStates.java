@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Recognises the nodes that have not started, that have failed, or that are being removed. */
 public final class NodeStates {
@@ -58,6 +59,11 @@ public final class NodeStates {
   /** Returns whether the node's condition says that it is ready. A node without that condition is. */
   public static boolean isReady(Node node) {
     return conditions(node).noneMatch(condition -> "Ready".equals(condition.getType()) && !"True".equals(condition.getStatus()));
+  }
+
+  /** Returns whether the node exists, is not ready, and has the taint by which an administrator says that it is shut down. */
+  public static boolean isOutOfService(@Nullable Node node) {
+    return node != null && !isReady(node) && taintKeys(node).anyMatch("node.kubernetes.io/out-of-service"::equals);
   }
 
   /** Returns whether the node's kubelet has stopped reporting. */

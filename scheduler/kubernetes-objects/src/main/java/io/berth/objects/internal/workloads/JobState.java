@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,11 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobState(boolean goesOn, int missing, int active, int succeeded, int failed, String failedIndexes, String start,
     Instant deadline, boolean awaitsTermination, boolean hasRetriesLeft, boolean failsWithNextLoss, boolean ignoresDisruptions) {
-  private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
   /** For SIGKILL and SIGTERM. */
   private static final List<Integer> EXIT_CODES_OF_KILLED_PODS = List.of(137, 143);
   private static final List<String> MILDEST_FIRST = List.of("Ignore", "Count", "FailIndex", "FailJob");
-  private static final int DEFAULT_BACKOFF_LIMIT = 6;
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
   /** Reads a Job. One that its controller has not started lacks no pod. Source: pkg/controller/job (manageJob), v1.38.0-rc.0. */
@@ -56,9 +53,9 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
         ? Math.min(parallelism, succeeded > 0 ? orZero(status.getActive()) : parallelism)
         : Math.min(parallelism, spec.getCompletions() - succeeded - count(failedIndexes));
     boolean suspended = Objects.equals(spec.getSuspend(), true);
-    boolean ended = status.getConditions().stream().anyMatch(it -> "True".equals(it.getStatus()) && ENDS.contains("" + it.getType()));
+    boolean ended = Jobs.condition(job, "Complete", "Failed", "FailureTarget", "SuccessCriteriaMet").isPresent();
     boolean goesOn = wanted > 0 && !suspended && !ended && !job.isMarkedForDeletion();
-    boolean awaitsTermination = "Failed".equals(spec.getPodReplacementPolicy()) || spec.getPodFailurePolicy() != null;
+    boolean awaitsTermination = Jobs.awaitsTermination(spec);
     int present = orZero(status.getActive()) + (awaitsTermination ? orZero(status.getTerminating()) : 0);
     boolean hasRetriesLeft = hasRetriesLeft(spec, orZero(status.getFailed()));
     return new JobState(goesOn, goesOn && status.getStartTime() != null ? Math.max(0, wanted - present) : 0,
@@ -109,9 +106,7 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   }
 
   private static boolean hasRetriesLeft(JobSpec spec, int failed) {
-    Integer perIndex = spec.getBackoffLimitPerIndex();
-    int limit = requireNonNullElse(spec.getBackoffLimit(), perIndex == null ? DEFAULT_BACKOFF_LIMIT : Integer.MAX_VALUE);
-    return failed < limit && !Objects.equals(perIndex, 0);
+    return failed < Jobs.backoffLimit(spec) && !Objects.equals(spec.getBackoffLimitPerIndex(), 0);
   }
 
   private static int orZero(@Nullable Integer count) {

@@ -5,6 +5,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
@@ -12,7 +13,6 @@ import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.timeline.Recorder;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.internal.workload.Kubelets;
-import io.berth.whatif.internal.workload.PodStates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -62,7 +62,7 @@ final class Controllers implements SimulationFeature {
     return claim.getStatus() != null && claim.getStatus().getReservedFor().stream().filter(user -> "pods".equals(user.getResource()))
         .anyMatch(user -> {
           Pod pod = assembly.cluster().get(ResourceKind.PODS, claim.getMetadata().getNamespace(), user.getName());
-          return pod == null || !pod.getMetadata().getUid().equals(user.getUid()) || PodStates.isFinished(pod);
+          return pod == null || !pod.getMetadata().getUid().equals(user.getUid()) || PodPhases.isFinished(pod);
         });
   }
 

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.timeline.Changes;
 import io.berth.whatif.internal.workload.ControlPlane;
@@ -120,7 +121,7 @@ final class EvictionLoops {
   }
 
   private static boolean hasEnded(Pod pod) {
-    return pod.isMarkedForDeletion() || PodStates.isFinished(pod);
+    return pod.isMarkedForDeletion() || PodPhases.isFinished(pod);
   }
 
   private @Nullable Losses lose(Pod pod) {

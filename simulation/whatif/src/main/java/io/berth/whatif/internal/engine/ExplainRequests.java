@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.scheduler.Explanation;
 import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.internal.input.ExplainTargets;
@@ -77,7 +78,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
 
   private void warnOfNoPods(String workload) {
     boolean ended = plane.history().all().stream().map(Replica::pod)
-        .anyMatch(pod -> PodStates.isFinished(pod) && WorkloadNames.means(workload, pod, world.cluster()));
+        .anyMatch(pod -> PodPhases.isFinished(pod) && WorkloadNames.means(workload, pod, world.cluster()));
     String what = "the workload has no running or pending pod" + (ended ? ", since its pods finished during the run" : "");
     problems.warning("explain " + workload, new Problem(null, "--explain " + workload, "", what, ended ? END_EARLIER : ""));
   }
@@ -104,7 +105,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
   private boolean hasEnded(String key) {
     int slash = key.indexOf('/');
     Pod pod = world.cluster().get(ResourceKind.PODS, key.substring(0, slash), key.substring(slash + 1));
-    return pod == null || PodStates.isFinished(pod);
+    return pod == null || PodPhases.isFinished(pod);
   }
 
   private Map<String, String> job(Pod pod) {

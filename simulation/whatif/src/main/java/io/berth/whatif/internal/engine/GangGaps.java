@@ -8,6 +8,7 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
@@ -18,13 +19,11 @@ import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,13 +109,13 @@ final class GangGaps {
   private void checkGang(Pod pod, List<Manifest> owners, Setup setup) {
     String prefix = "PodGroup " + pod.getMetadata().getNamespace() + "/";
     Manifest gang = Stream.concat(Stream.ofNullable(bySubject.get(prefix + pod.getMetadata().getAnnotations().get(KaiPodGroup.ANNOTATION))),
-        owners.stream()).filter(manifest -> isGang(manifest.object()) || hasGangPolicy(manifest.object())).findFirst().orElse(null);
+        owners.stream()).filter(manifest -> isGang(manifest.object()) || Jobs.hasGangPolicy(manifest.object())).findFirst().orElse(null);
     Manifest byLabel = bySubject.get(prefix + pod.getMetadata().getLabels().get(KaiPodGroup.ANNOTATION));
     if (gang == null) {
       if (byLabel != null && isGang(byLabel.object())) {
         warn(byLabel, ONE_BY_ONE, "give its pods " + KaiPodGroup.ANNOTATION + " as an annotation, not as a label");
       }
-    } else if (hasGangPolicy(gang.object())) {
+    } else if (Jobs.hasGangPolicy(gang.object())) { // on a cluster, the Job controller creates a PodGroup for it
       if (pod.getSpec().getSchedulingGroup() == null) {
         warn(gang, ONE_BY_ONE, "a simulation ignores spec.scheduling; add a PodGroup, and name it in the template's schedulingGroup");
       }
@@ -181,12 +180,6 @@ final class GangGaps {
 
   private static @Nullable String label(Manifest manifest, String key) {
     return requireNonNullElse(manifest.object().getMetadata().getLabels(), Map.<String, String>of()).get(key);
-  }
-
-  /** On a cluster, the Job controller creates a PodGroup for such a Job. */
-  private static boolean hasGangPolicy(HasMetadata object) {
-    return object instanceof Job job && Optional.ofNullable(job.getSpec()).map(JobSpec::getScheduling)
-        .map(scheduling -> scheduling.getSchedulingPolicy()).map(policy -> policy.getGang()).isPresent();
   }
 
   private static boolean isGang(HasMetadata object) {

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.engine;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.resize.ResizeSimulation;
 import io.berth.whatif.internal.timeline.Changes;
@@ -114,7 +115,7 @@ final class JobLedger {
     }
     attempt.update(pod, time.now());
     lastCheckpoint.apply(pod).ifPresent(attempt::saved);
-    if (deleted || PodStates.isFinished(pod)) {
+    if (deleted || PodPhases.isFinished(pod)) {
       if (attempt.hasStarted() && unassigned.containsKey(uid(pod))) {
         form(pod, List.of());
       }

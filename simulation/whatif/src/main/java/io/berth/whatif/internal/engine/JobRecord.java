@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.objects.internal.PodPhases;
 import io.berth.whatif.internal.resize.ResizeSimulation.Charge;
 import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.RunTimes;
@@ -116,7 +117,7 @@ final class JobRecord {
 
     /** A pod that exits with 0 because it was deleted has not done its work. */
     private boolean hasSucceeded() {
-      return PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
+      return PodPhases.of(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
     }
 
     /** A server has served until it was stopped; a pod that is meant to finish has then run in vain. */

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.workload.Owner;
 import io.berth.whatif.internal.workload.PodStates;
@@ -32,7 +33,7 @@ public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waitin
   public static PlacedReplicas in(Simulation simulation) {
     InMemoryCluster cluster = simulation.world().cluster();
     Map<String, List<Pod>> podsByWorkload = cluster.list(ResourceKind.PODS).stream()
-        .filter(pod -> !Workloads.isNodeAgent(pod) && (PodStates.isActive(pod) || PodStates.phase(pod).equals("Succeeded")))
+        .filter(pod -> !Workloads.isNodeAgent(pod) && (PodStates.isActive(pod) || PodPhases.of(pod).equals("Succeeded")))
         .collect(Collectors.groupingBy(pod -> workloadOf(pod, cluster)));
     Map<String, Integer> counts = new TreeMap<>();
     Set<String> waiting = new TreeSet<>();

@@ -12,6 +12,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.PodPhases;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.services.internal.SchedulerServices;
@@ -251,7 +252,7 @@ final class SelectiveRetries implements SimulationFeature {
 
     @Override
     public void onUpdate(Pod before, Pod after) {
-      if (PodStates.isFinished(after) && !PodStates.isFinished(before)) {
+      if (PodPhases.isFinished(after) && !PodPhases.isFinished(before)) {
         onDelete(after, false);
       }
     }

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.ControlCharacters;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.VolumeInfo;
 import io.berth.simulator.InMemoryCluster;
@@ -52,7 +53,7 @@ final class SimulatedVolumes implements SimulationFeature {
   }
 
   private Stream<Tie> ties(Pod pod) {
-    return PodStates.isBound(pod) && !PodStates.isFinished(pod)
+    return PodStates.isBound(pod) && !PodPhases.isFinished(pod)
         ? VolumeTies.of(pod, cluster).entrySet().stream().map(tie -> new Tie(pod, tie.getKey(), tie.getValue())) : Stream.empty();
   }
 

@@ -6,6 +6,7 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.internal.HelmHooks;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.queues.internal.formats.SpecObject;
 import io.berth.whatif.internal.input.InputGaps;
@@ -227,7 +228,7 @@ public final class Simulation {
     Set<String> incomplete = plane.shortfalls().stream().map(Shortfall::workload).collect(Collectors.toSet());
     apply(List.of(hook));
     settle();
-    while (own.get().anyMatch(pod -> PodStates.phase(pod).equals("Running")) && plane.nextPodEnd().isPresent()) {
+    while (own.get().anyMatch(pod -> PodPhases.of(pod).equals("Running")) && plane.nextPodEnd().isPresent()) {
       world.goTo(plane.nextPodEnd().orElseThrow());
       settle();
     }

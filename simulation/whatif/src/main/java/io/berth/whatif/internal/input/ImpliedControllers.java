@@ -5,6 +5,7 @@ import io.berth.framework.selector.Selector;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
+import io.berth.objects.internal.PodPhases;
 import io.berth.whatif.internal.workload.Owner;
 import io.berth.whatif.internal.workload.PodStates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -138,7 +139,7 @@ final class ImpliedControllers {
   }
 
   private static Optional<HasMetadata> job(Owner owner, PodTemplateSpec template, int active, List<Pod> all) {
-    int succeeded = (int) all.stream().filter(pod -> PodStates.isFinished(pod) && pod.getStatus().getPhase().equals("Succeeded")).count();
+    int succeeded = (int) all.stream().filter(pod -> PodPhases.isFinished(pod) && pod.getStatus().getPhase().equals("Succeeded")).count();
     return Optional.of(new JobBuilder().withMetadata(metadataOf(owner)).withNewSpec()
         .withTemplate(template).withParallelism(active).withCompletions(active + succeeded).withBackoffLimit(Integer.MAX_VALUE)
         .endSpec().build());

@@ -4,10 +4,10 @@ import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.whatif.internal.workload.Fields;
 import io.berth.whatif.internal.workload.PodLimit;
-import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -30,8 +30,7 @@ final class OversizedWorkloads {
   private final Map<String, Integer> podsByOwner = new HashMap<>();
 
   private OversizedWorkloads(Inventory cluster) {
-    cluster.all(Pod.class).stream().filter(pod -> !List.of("Succeeded", "Failed").contains(PodStates.phase(pod)))
-        .forEach(pod -> addToController(pod, 1));
+    cluster.all(Pod.class).stream().filter(pod -> !PodPhases.isFinished(pod)).forEach(pod -> addToController(pod, 1));
     cluster.all(ReplicaSet.class).forEach(set -> addToController(set, podsOf(set)));
   }
 

@@ -7,6 +7,7 @@ import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.KindCatalogue;
+import io.berth.objects.internal.PodPhases;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Shortfall;
@@ -161,9 +162,8 @@ public record SimulationInput(
     }
 
     private void addPod(Manifest manifest, Pod pod) {
-      String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
       String node = pod.getSpec().getNodeName();
-      if ("Succeeded".equals(phase) || "Failed".equals(phase)) {
+      if (PodPhases.isFinished(pod)) {
         finished.add(manifest);
       } else if (node == null || node.isEmpty()) {
         waiting.add(manifest);

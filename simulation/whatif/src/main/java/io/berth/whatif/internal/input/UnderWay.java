@@ -6,6 +6,7 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.objects.internal.nodes.NodeRemoval;
 import io.berth.objects.internal.nodes.NodeStates;
@@ -113,7 +114,7 @@ public final class UnderWay {
 
   /** A deleted pod that has ended takes no room, and matters only if its StatefulSet waits for the name. */
   private static boolean isTerminating(Pod pod) {
-    return pod.isMarkedForDeletion() && (!PodStates.isFinished(pod) || OwnerReferences.hasControllerOfKind(pod, "StatefulSet"));
+    return pod.isMarkedForDeletion() && (!PodPhases.isFinished(pod) || OwnerReferences.hasControllerOfKind(pod, "StatefulSet"));
   }
 
   private boolean isStarting(Pod pod) {

@@ -7,6 +7,7 @@ import io.berth.framework.internal.ControlCharacters;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
@@ -212,7 +213,7 @@ public final class JobLogRun implements JobSource {
   }
 
   private static boolean holdsGpus(Pod pod) {
-    return PodStates.isBound(pod) && !PodStates.isFinished(pod);
+    return PodStates.isBound(pod) && !PodPhases.isFinished(pod);
   }
 
   private void podAdded(Pod pod) {

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.manifests.internal.HelmHooks;
+import io.berth.objects.internal.PodPhases;
 import io.berth.whatif.internal.workload.Applier;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.internal.workload.PodHistory.Replica;
@@ -66,7 +67,7 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
   }
 
   private static boolean hasSucceeded(Pod pod) {
-    return PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
+    return PodPhases.of(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
   }
 
   /** A pod that has done its work counts as if it still ran. If it is new, it counts only for a workload that was applied. */

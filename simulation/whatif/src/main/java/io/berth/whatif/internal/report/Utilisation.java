@@ -5,6 +5,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.ClaimedResources;
 import io.berth.whatif.internal.workload.PodStates;
@@ -108,7 +109,7 @@ public record Utilisation(List<NodeUse> nodes) {
       uses.put(name, new NodeUse(name, info.allocatable(), Resources.EMPTY, 0, info.allowedPodNumber()));
     }
     for (Pod pod : cluster.list(ResourceKind.PODS)) {
-      if (!PodStates.isFinished(pod)) {
+      if (!PodPhases.isFinished(pod)) {
         uses.computeIfPresent(PodStates.node(pod), (name, use) -> use.plus(requests.apply(pod)));
       }
     }

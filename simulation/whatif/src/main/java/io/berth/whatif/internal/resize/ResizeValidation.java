@@ -11,9 +11,10 @@ import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.defaults.QosClass;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.AmountText;
-import io.berth.whatif.internal.workload.PodStates;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -61,8 +62,8 @@ public final class ResizeValidation {
           text -> errors.add("container " + container.getName() + ": " + text));
     }
     checkPodLevel(old, proposed, text -> errors.add("spec.resources: " + text));
-    if (errors.isEmpty() && !qosClass(old).equals(qosClass(proposed))) {
-      errors.add("the QoS class may not change from " + qosClass(old) + " to " + qosClass(proposed));
+    if (errors.isEmpty() && QosClass.of(old.getSpec()) != QosClass.of(proposed.getSpec())) {
+      errors.add("the QoS class may not change from " + QosClass.of(old.getSpec()) + " to " + QosClass.of(proposed.getSpec()));
     }
     if (errors.isEmpty() && node != null) {
       checkNode(rule.of(proposed).incoming(), NodeInfo.of(node), errors);
@@ -81,7 +82,7 @@ public final class ResizeValidation {
     }
     NodeInfo info = NodeInfo.of(node);
     Resources others = cluster.list(ResourceKind.PODS).stream()
-        .filter(pod -> info.name().equals(pod.getSpec().getNodeName()) && !PodStates.isFinished(pod))
+        .filter(pod -> info.name().equals(pod.getSpec().getNodeName()) && !PodPhases.isFinished(pod))
         .filter(pod -> !ResizeRequest.key(pod).equals(ResizeRequest.key(old)))
         .map(pod -> allocated(pod, rule)).reduce(Resources.EMPTY, Resources::plus);
     Resources wanted = rule.of(proposed).incoming();
@@ -161,27 +162,6 @@ public final class ResizeValidation {
                 + AmountText.exact(name, node.allocatable().getExact(name)) + " that node " + node.name() + " can allocate");
       }
     }
-  }
-
-  private static String qosClass(Pod pod) {
-    ResourceRequirements podLevel = podLevel(pod);
-    List<ResourceRequirements> all =
-        !isBestEffort(podLevel)
-            ? List.of(podLevel)
-            : ResizeRequest.containers(pod).stream().map(ResizeRequest::resources).toList();
-    if (all.stream().allMatch(ResizeValidation::isBestEffort)) {
-      return "BestEffort";
-    }
-    return all.stream().allMatch(each -> RESIZABLE.stream().allMatch(name -> isGuaranteed(each, name))) ? "Guaranteed" : "Burstable";
-  }
-
-  private static boolean isBestEffort(ResourceRequirements resources) {
-    return RESIZABLE.stream().allMatch(name -> amount(resources.getRequests(), name).plus(amount(resources.getLimits(), name)).isZero());
-  }
-
-  private static boolean isGuaranteed(ResourceRequirements resources, String name) {
-    ExactQuantity limit = amount(resources.getLimits(), name);
-    return !limit.isZero() && limit.compareTo(amount(resources.getRequests(), name)) == 0;
   }
 
   private static ExactQuantity amount(Map<String, Quantity> amounts, String name) {

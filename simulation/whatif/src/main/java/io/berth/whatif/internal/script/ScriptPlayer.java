@@ -6,6 +6,7 @@ import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.internal.PatchReader;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.berth.whatif.internal.resize.Proposal;
@@ -74,7 +75,7 @@ public final class ScriptPlayer {
     } else if (action instanceof Action.Delete delete) {
       targets.findToDelete(delete.target(), origin).forEach(object -> delete(object, delete));
     } else if (action instanceof Action.Finish finish) {
-      pods(finish.target(), origin).filter(pod -> !PodStates.isFinished(pod))
+      pods(finish.target(), origin).filter(pod -> !PodPhases.isFinished(pod))
           .forEach(pod -> cluster.update(PodStates.exited(pod, finish.exitCode(), plane.now())));
     } else if (action instanceof Action.Patch patch) {
       patch(patch, origin);

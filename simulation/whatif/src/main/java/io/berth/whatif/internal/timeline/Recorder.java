@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.PendingPod;
@@ -192,7 +193,7 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
 
   /** A pod that has ended before the run, which a gang may count, is no part of the timeline. */
   private void podAdded(Pod pod) {
-    if (ended(pod)) {
+    if (PodPhases.isFinished(pod)) {
       return;
     }
     PodInfo info = PodInfo.of(pod, requests);
@@ -219,10 +220,10 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
       lastChange = add(What.BOUND, index, nodes.getOrDefault(is, -1), 0, "");
     } else if (is.isEmpty() && !nomination(pod).isEmpty() && !nomination(pod).equals(nomination(before))) {
       add(What.NOMINATED, index, nodes.getOrDefault(nomination(pod), -1), 0, "");
-    } else if (!ended(before) && wasKilled(pod)) {
+    } else if (!PodPhases.isFinished(before) && wasKilled(pod)) {
       gone.add(pod.getMetadata().getUid());
       recordGone(pod); // its room is free now, and its removal follows at once
-    } else if (!ended(before) && ended(pod)) {
+    } else if (!PodPhases.isFinished(before) && PodPhases.isFinished(pod)) {
       lastChange = add(What.ENDED, index, -1, 0, pod.getStatus().getPhase());
     } else {
       ResizeNotes.ofUpdate(before, pod, requests).forEach(this::note);
@@ -276,11 +277,6 @@ public final class Recorder implements SchedulingObserver, DeviceHolds.Listener 
 
   private static boolean wasKilled(Pod pod) {
     return pod.isMarkedForDeletion() && pod.getStatus() != null && "Failed".equals(pod.getStatus().getPhase());
-  }
-
-  private static boolean ended(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return "Succeeded".equals(phase) || "Failed".equals(phase);
   }
 
   private static String nodeName(Pod pod) {

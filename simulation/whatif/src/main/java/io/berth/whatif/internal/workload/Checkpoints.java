@@ -2,6 +2,7 @@ package io.berth.whatif.internal.workload;
 
 import io.berth.framework.Timers;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.timeline.TimeText;
@@ -110,7 +111,7 @@ public final class Checkpoints {
     if (run != null && run.stopped == null) {
       run.stopped = timers.now();
       Objects.requireNonNull(run.nextReport).cancel();
-      run.succeeded = PodStates.phase(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
+      run.succeeded = PodPhases.of(pod).equals("Succeeded") && !pod.isMarkedForDeletion();
     }
   }
 

@@ -9,6 +9,7 @@ import io.berth.framework.selector.NodeTaint;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.Controller;
@@ -270,7 +271,7 @@ public final class ControlPlane {
 
   /** A kubelet reports the final phase of a deleted pod before it removes the pod. A StatefulSet waits for that removal. */
   private static boolean keepsOrdinalAfterItsEnd(Pod pod) {
-    return pod.isMarkedForDeletion() && PodStates.isFinished(pod) && OwnerReferences.hasControllerOfKind(pod, "StatefulSet");
+    return pod.isMarkedForDeletion() && PodPhases.isFinished(pod) && OwnerReferences.hasControllerOfKind(pod, "StatefulSet");
   }
 
   /** Refuses the pods of the controllers with these UIDs, each with its message. Call it before {@link #load}. */

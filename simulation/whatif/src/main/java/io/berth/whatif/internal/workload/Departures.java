@@ -1,6 +1,8 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.Timers;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -50,7 +52,7 @@ final class Departures {
     if (pod.isMarkedForDeletion() && !before.isMarkedForDeletion()) {
       begin(pod);
     }
-    if (PodStates.isFinished(pod) && grace(pod) == 0 && leaving.contains(pod.getMetadata().getUid())) {
+    if (PodPhases.isFinished(pod) && grace(pod) == 0 && leaving.contains(pod.getMetadata().getUid())) {
       collect(pod); // a kubelet's deletion leaves such a pod to its finalizers
     }
   }
@@ -63,7 +65,7 @@ final class Departures {
   /** Lets a terminating pod leave, as far as the present state of its node allows. */
   void begin(Pod pod) {
     Node node = cluster.node(PodStates.node(pod));
-    if (node == null || Kubelets.isOutOfService(node) || PodStates.isFinished(pod)) {
+    if (node == null || NodeStates.isOutOfService(node) || PodPhases.isFinished(pod)) {
       leaving.add(pod.getMetadata().getUid());
       collect(pod);
     } else if (Kubelets.isUnreachable(node)) {
@@ -78,7 +80,7 @@ final class Departures {
     timers.schedule(Duration.ZERO, () -> {
       Pod there = cluster.get(pod);
       if (there != null && there.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
-        if (!PodStates.isFinished(there)) {
+        if (!PodPhases.isFinished(there)) {
           cluster.update(Fields.with(there, "status.phase", "Failed")); // this removes a pod without a grace period
         }
         Optional.ofNullable(cluster.get(pod)).ifPresent(cluster::remove);

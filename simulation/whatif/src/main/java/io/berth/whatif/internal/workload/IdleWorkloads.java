@@ -3,6 +3,7 @@ package io.berth.whatif.internal.workload;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -74,7 +75,6 @@ public final class IdleWorkloads {
   }
 
   private static boolean isComplete(Job job) {
-    return job.getStatus() != null
-        && job.getStatus().getConditions().stream().anyMatch(each -> "Complete".equals(each.getType()) && "True".equals(each.getStatus()));
+    return Jobs.condition(job, "Complete").isPresent();
   }
 }

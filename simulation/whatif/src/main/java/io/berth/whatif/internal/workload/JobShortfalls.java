@@ -5,6 +5,8 @@ import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.Plurals;
+import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -12,7 +14,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** The reasons why a Job lacks pods, or may lack them on a real cluster. */
 public final class JobShortfalls {
@@ -34,7 +35,7 @@ public final class JobShortfalls {
   /** Returns why the Job has failed or lacks pods; empty if it is healthy, complete or suspended. */
   static Optional<String> reason(Job job, InMemoryCluster cluster, SharedInformers informers) {
     Optional<String> failure = failure(job);
-    if (failure.isPresent() || condition(job, Set.of("Complete", "SuccessCriteriaMet", "Suspended")).isPresent()) {
+    if (failure.isPresent() || Jobs.condition(job, "Complete", "SuccessCriteriaMet", "Suspended").isPresent()) {
       return failure;
     }
     if (!failedIndexes(job).isEmpty()) {
@@ -53,7 +54,7 @@ public final class JobShortfalls {
 
   /** Returns why the Job has failed, also while its last pods are still terminating. */
   static Optional<String> failure(Job job) {
-    return condition(job, Set.of("FailureTarget", "Failed")).map(condition -> "has failed: " + cause(job, condition));
+    return Jobs.condition(job, "FailureTarget", "Failed").map(condition -> "has failed: " + cause(job, condition));
   }
 
   private static String cause(Job job, JobCondition condition) {
@@ -77,11 +78,11 @@ public final class JobShortfalls {
   }
 
   private static Optional<Pod> awaitedPod(Job job, SharedInformers informers) {
-    if (job.getSpec().getPodFailurePolicy() == null && !"Failed".equals(job.getSpec().getPodReplacementPolicy())) {
+    if (!Jobs.awaitsTermination(job.getSpec())) {
       return Optional.empty();
     }
     return informers.withPrefix(ResourceKind.PODS, Workloads.key(job) + "-").stream()
-        .filter(pod -> pod.isMarkedForDeletion() && !PodStates.isFinished(pod) && pod.hasOwnerReferenceFor(job))
+        .filter(pod -> pod.isMarkedForDeletion() && !PodPhases.isFinished(pod) && pod.hasOwnerReferenceFor(job))
         .findFirst();
   }
 
@@ -89,10 +90,5 @@ public final class JobShortfalls {
     boolean stuck = Kubelets.isUnreachable(cluster.node(PodStates.node(pod)));
     return pod.getMetadata().getName() + " to terminate on node " + PodStates.node(pod)
         + (stuck ? ", which is unreachable; delete the node, or taint it node.kubernetes.io/out-of-service" : "");
-  }
-
-  private static Optional<JobCondition> condition(Job job, Set<String> types) {
-    List<JobCondition> all = job.getStatus() == null ? List.of() : job.getStatus().getConditions();
-    return all.stream().filter(each -> types.contains(String.valueOf(each.getType())) && "True".equals(each.getStatus())).findFirst();
   }
 }

@@ -3,7 +3,9 @@ package io.berth.whatif.internal.workload;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
@@ -84,12 +86,6 @@ public final class Kubelets implements KubeletEnvironment {
     return readiness(node).equals("Unknown");
   }
 
-  /** Returns whether the node is not ready, and has the taint by which an administrator says that it is shut down. */
-  static boolean isOutOfService(@Nullable Node node) {
-    return node != null && node.getSpec() != null && !readiness(node).equals("True")
-        && node.getSpec().getTaints().stream().anyMatch(taint -> "node.kubernetes.io/out-of-service".equals(taint.getKey()));
-  }
-
   /** Returns the status of the node's {@code Ready} condition; a node without it counts as ready. */
   private static String readiness(@Nullable Node node) {
     return conditions(node).stream().filter(c -> "Ready".equals(c.getType())).map(c -> String.valueOf(c.getStatus())).findFirst()
@@ -130,7 +126,7 @@ public final class Kubelets implements KubeletEnvironment {
     if (!starting.contains(pod.getMetadata().getUid())) {
       return false;
     }
-    if (PodStates.unscheduledClaim(pod, cluster).isPresent() || (!PodStates.phase(pod).equals("Running") && disks.conflict(pod) != null)) {
+    if (PodStates.unscheduledClaim(pod, cluster).isPresent() || (!PodPhases.of(pod).equals("Running") && disks.conflict(pod) != null)) {
       withoutVolume.put(pod.getMetadata().getUid(), pod);
       return false;
     }
@@ -199,7 +195,7 @@ public final class Kubelets implements KubeletEnvironment {
     if (before != null) {
       departures.updated(before, pod);
     }
-    if (PodStates.isFinished(pod)) {
+    if (PodPhases.isFinished(pod)) {
       release(pod);
     } else if (started && (before == null ? PodStates.condition(pod, "Ready").isEmpty() : !PodStates.isBound(before))) {
       starting.add(uid);
@@ -211,12 +207,12 @@ public final class Kubelets implements KubeletEnvironment {
   }
 
   private static boolean runs(Pod pod) {
-    return PodStates.phase(pod).equals("Running") && PodStates.isReady(pod);
+    return PodPhases.of(pod).equals("Running") && PodStates.isReady(pod);
   }
 
   /** Returns whether a running pod is unready for reasons of its own. The loss of a node changes only the pod's conditions. */
   private static boolean hasUnreadyContainer(Pod pod) {
-    return PodStates.phase(pod).equals("Running")
+    return PodPhases.of(pod).equals("Running")
         && pod.getStatus().getContainerStatuses().stream().anyMatch(container -> Boolean.FALSE.equals(container.getReady()));
   }
 
@@ -249,7 +245,7 @@ public final class Kubelets implements KubeletEnvironment {
       podsOn(name).forEach(ends::changed);
     }
     connect(node);
-    if (isOutOfService(node)) {
+    if (NodeStates.isOutOfService(node)) {
       finishTerminations(name);
     }
   }
@@ -266,7 +262,7 @@ public final class Kubelets implements KubeletEnvironment {
         }
       }
       claimChanged();
-    } else if (isOutOfService(node) && !isOutOfService(before)) {
+    } else if (NodeStates.isOutOfService(node) && !NodeStates.isOutOfService(before)) {
       finishTerminations(name);
     }
   }

@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.selector.NodeTaint;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.objects.internal.workloads.OwnerReferences;
@@ -209,7 +210,7 @@ public final class NodeOperations {
 
   /** Fails a Job's pod as upstream's pod garbage collector does, since a {@code podFailurePolicy} may ask for that condition. */
   private Pod markedAsOrphan(Pod pod) {
-    if (PodStates.isFinished(pod) || !OwnerReferences.hasControllerOfKind(pod, "Job")) {
+    if (PodPhases.isFinished(pod) || !OwnerReferences.hasControllerOfKind(pod, "Job")) {
       return pod;
     }
     return cluster.update(pod.edit().editStatus().withPhase("Failed")

@@ -4,7 +4,9 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
@@ -68,8 +70,7 @@ final class OperatorReactions {
   }
 
   private static boolean hasFailed(Job job) {
-    return job.getStatus() != null
-        && job.getStatus().getConditions().stream().anyMatch(each -> each.getType().equals("Failed") && each.getStatus().equals("True"));
+    return Jobs.condition(job, "Failed").isPresent();
   }
 
   /** Returns a new pod as one of its JobSet's present attempt. */
@@ -87,7 +88,7 @@ final class OperatorReactions {
     }
     boolean disrupted = PodStates.condition(pod, "DisruptionTarget").equals("True")
         || (PodStates.isBound(pod) && cluster.node(PodStates.node(pod)) == null);
-    boolean ended = PodStates.isFinished(pod) && !pod.isMarkedForDeletion();
+    boolean ended = PodPhases.isFinished(pod) && !pod.isMarkedForDeletion();
     HasMetadata workload = disrupted || ended ? Workloads.root(pod, cluster) : pod;
     String source = workload.getMetadata().getAnnotations().get(Workloads.CUSTOM_SOURCE);
     if (source == null || workload instanceof Pod) {

@@ -2,6 +2,7 @@ package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.selector.RequiredNodeAffinity;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
@@ -159,7 +160,7 @@ public final class PodHistory {
     replica.pod = pod;
     replica.deleted = deleted;
     recount(replica);
-    if (!replica.vacant && (deleted || pod.isMarkedForDeletion() || PodStates.phase(pod).equals("Failed"))) {
+    if (!replica.vacant && (deleted || pod.isMarkedForDeletion() || PodPhases.of(pod).equals("Failed"))) {
       replica.vacant = true;
       byFormerKey.put(Workloads.key(pod), replica);
       vacancies.computeIfAbsent(slot(pod), _ -> new ArrayDeque<>(1)).add(replica);

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.workload;
 import io.berth.dynamicresources.internal.claims.ClaimReference;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PodConditions;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.ClassInfo;
 import io.berth.objects.internal.volumes.PodVolumes;
@@ -34,17 +35,9 @@ public final class PodStates {
     return !node(pod).isEmpty();
   }
 
-  public static String phase(Pod pod) {
-    return pod.getStatus() == null ? "" : Objects.toString(pod.getStatus().getPhase(), "");
-  }
-
-  public static boolean isFinished(Pod pod) {
-    return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
-  }
-
   /** Returns whether the pod is neither finished nor terminating. */
   public static boolean isActive(Pod pod) {
-    return !isFinished(pod) && !pod.isMarkedForDeletion();
+    return !PodPhases.isFinished(pod) && !pod.isMarkedForDeletion();
   }
 
   /** Returns whether a replacement of the pod would have the same name. */
@@ -105,7 +98,7 @@ public final class PodStates {
 
   /** Returns a pod of the input with the status that a manifest lacks: a bound pod is running and ready unless its status denies it. */
   static Pod withAssumedStatus(Pod pod) {
-    boolean stated = phase(pod).equals("Pending") || isFinished(pod) || !condition(pod, "Ready").isEmpty();
+    boolean stated = PodPhases.of(pod).equals("Pending") || PodPhases.isFinished(pod) || !condition(pod, "Ready").isEmpty();
     return stated || !isBound(pod) ? pod : running(pod, null);
   }
 

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.workload;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
@@ -55,7 +56,7 @@ final class StandInController {
   }
 
   private void noteInterruption(Pod pod) {
-    if (pod.isMarkedForDeletion() && !PodStates.isFinished(pod)) {
+    if (pod.isMarkedForDeletion() && !PodPhases.isFinished(pod)) {
       interrupted.add(pod.getMetadata().getUid());
     }
   }
@@ -66,7 +67,7 @@ final class StandInController {
   }
 
   private void replace(Pod pod) {
-    boolean done = PodStates.isFinished(pod) && !interrupted.contains(pod.getMetadata().getUid());
+    boolean done = PodPhases.isFinished(pod) && !interrupted.contains(pod.getMetadata().getUid());
     OwnerReference owner = OwnerReferences.controllerOf(pod);
     if (owner == null || BOUND_TO_NODE.contains(owner.getKind()) || Workloads.owner(pod, cluster) != null || done) {
       return;

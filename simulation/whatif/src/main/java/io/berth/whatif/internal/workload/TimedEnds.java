@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.Timers;
+import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment.End;
@@ -68,7 +69,7 @@ final class TimedEnds {
   /** Sets, moves or cancels the end of a bound pod. The kubelet of a missing or unreachable node cannot report an end. */
   void changed(Pod pod) {
     String uid = pod.getMetadata().getUid();
-    boolean works = PodStates.isActive(pod) && PodStates.phase(pod).equals("Running") && isTimed(pod)
+    boolean works = PodStates.isActive(pod) && PodPhases.of(pod).equals("Running") && isTimed(pod)
         && Kubelets.isReachable(cluster.node(PodStates.node(pod)));
     if (works) {
       checkpoints.works(pod, startOf(pod));
