@@ -145,15 +145,18 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
     Snapshot snapshot = currentSnapshot();
     Set<String> skipped = new HashSet<>();
     for (PreFilterPlugin plugin : all(PreFilterPlugin.class)) {
-      PreFilterDecision decision = plugin.preFilter(state, pod, snapshot);
-      if (decision instanceof PreFilterDecision.Reject reject) {
-        return reject.status().withPlugin(plugin.name());
-      }
-      if (decision instanceof PreFilterDecision.Only only && !only.names().contains(nodeName)) {
-        return Status.unresolvable("node(s) didn't satisfy plugin(s) [" + plugin.name() + "]").withPlugin(plugin.name());
-      }
-      if (decision instanceof PreFilterDecision.Skip) {
+      Status status = switch (plugin.preFilter(state, pod, snapshot)) {
+        case PreFilterDecision.AllNodes _ -> Status.SUCCESS;
+        case PreFilterDecision.Only only -> only.names().contains(nodeName)
+            ? Status.SUCCESS
+            : Status.unresolvable("node(s) didn't satisfy plugin(s) [" + plugin.name() + "]");
+        case PreFilterDecision.Skip _ -> Status.SKIP;
+        case PreFilterDecision.Reject reject -> reject.status();
+      };
+      if (status.isSkip()) {
         skipped.add(plugin.name());
+      } else if (!status.isSuccess()) {
+        return status.withPlugin(plugin.name());
       }
     }
     state.skipFilterPlugins(skipped);

@@ -23,17 +23,16 @@ final class ApiException extends RuntimeException {
 
   /** Returns the object of a write that was done, and otherwise throws the refusal. */
   static <T> T resultOf(WriteOutcome<T> outcome) {
-    if (outcome instanceof WriteOutcome.Done<T> done) {
-      return done.object();
-    }
     String message = outcome.describe();
-    if (outcome instanceof WriteOutcome.NotFound) {
-      throw new ApiException(404, "NotFound", message);
-    }
-    if (outcome instanceof WriteOutcome.Conflict) {
-      throw new ApiException(409, message.endsWith("already exists") ? "AlreadyExists" : "Conflict", message);
-    }
-    throw message.contains("is forbidden") ? new ApiException(403, "Forbidden", message) : new ApiException(422, "Invalid", message);
+    return switch (outcome) {
+      case WriteOutcome.Done<T> done -> done.object();
+      case WriteOutcome.NotFound<T> _ -> throw new ApiException(404, "NotFound", message);
+      case WriteOutcome.Conflict<T> _ ->
+          throw new ApiException(409, message.endsWith("already exists") ? "AlreadyExists" : "Conflict", message);
+      case WriteOutcome.Throttled<T> _ -> throw new ApiException(429, "TooManyRequests", message);
+      case WriteOutcome.Failed<T> _ ->
+          throw message.contains("is forbidden") ? new ApiException(403, "Forbidden", message) : new ApiException(422, "Invalid", message);
+    };
   }
 
   static ObjectNode status(int code, String outcome) {

@@ -145,21 +145,20 @@ final class Resource<T extends HasMetadata> {
   private MockResponse evict(ApiRequest request) {
     JsonNode options = request.json().path("deleteOptions");
     EvictionOutcome outcome = now(cluster.evict(pod(request, preconditionUid(options)), gracePeriod(options)));
-    if (outcome instanceof EvictionOutcome.AlreadyGone) {
-      throw new ApiException(404, "NotFound", "pods \"" + request.name() + "\" not found");
-    }
-    if (outcome instanceof EvictionOutcome.Failed failed) {
-      throw failed.message().contains("UID")
+    return switch (outcome) {
+      case EvictionOutcome.Evicted _ -> Routes.reply(201, ApiException.status(201, "Success"));
+      case EvictionOutcome.AlreadyGone _ -> throw new ApiException(404, "NotFound", "pods \"" + request.name() + "\" not found");
+      case EvictionOutcome.Throttled _ -> throw new ApiException(429, "TooManyRequests", "Too many requests, please try again later.");
+      case EvictionOutcome.Failed failed -> throw failed.message().contains("UID")
           ? new ApiException(409, "Conflict", failed.message())
           : new ApiException(500, "InternalError", failed.message());
-    }
-    if (outcome instanceof EvictionOutcome.BlockedByBudget blocked) {
-      ObjectNode status =
-          new ApiException(429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.").status();
-      status.putObject("details").putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", blocked.message());
-      return Routes.reply(429, status);
-    }
-    return Routes.reply(201, ApiException.status(201, "Success"));
+      case EvictionOutcome.BlockedByBudget blocked -> {
+        ObjectNode status =
+            new ApiException(429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.").status();
+        status.putObject("details").putArray("causes").addObject().put("reason", "DisruptionBudget").put("message", blocked.message());
+        yield Routes.reply(429, status);
+      }
+    };
   }
 
   private ObjectRef<Pod> pod(ApiRequest request, String uid) {

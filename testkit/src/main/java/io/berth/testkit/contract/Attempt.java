@@ -17,6 +17,8 @@ import io.berth.testkit.FakeInformer;
 import io.berth.testkit.contract.PluginContract.Bench;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** One attempt to place a pod on node n0. Each step changes the fakes, and calls the plugin, as the engine would. */
@@ -46,14 +48,16 @@ final class Attempt {
 
   private static boolean fits(Bench<?> bench, CycleState state, PodInfo pod, String node, Function<FilterPlugin, Status> call) {
     Snapshot snapshot = bench.cache().snapshot();
-    PreFilterDecision decision =
-        bench.plugin() instanceof PreFilterPlugin plugin ? plugin.preFilter(state, pod, snapshot) : PreFilterDecision.allNodes();
-    if (decision instanceof PreFilterDecision.Reject || (decision instanceof PreFilterDecision.Only only && !only.names().contains(node))) {
-      return false;
-    }
-    return decision instanceof PreFilterDecision.Skip
-        || !(bench.plugin() instanceof FilterPlugin filter)
-        || call.apply(filter).isSuccess();
+    PreFilterDecision decision = bench.plugin() instanceof PreFilterPlugin plugin
+        ? Objects.requireNonNull(plugin.preFilter(state, pod, snapshot), "preFilter returned null")
+        : PreFilterDecision.allNodes();
+    BooleanSupplier passesFilter = () -> !(bench.plugin() instanceof FilterPlugin filter) || call.apply(filter).isSuccess();
+    return switch (decision) {
+      case PreFilterDecision.AllNodes _ -> passesFilter.getAsBoolean();
+      case PreFilterDecision.Only only -> only.names().contains(node) && passesFilter.getAsBoolean();
+      case PreFilterDecision.Skip _ -> true;
+      case PreFilterDecision.Reject _ -> false;
+    };
   }
 
   /** Runs the cycle up to and including Reserve, and returns whether the pod got through. */

@@ -45,13 +45,18 @@ public abstract class PermitContract<P extends PermitPlugin> extends PluginContr
   @Test
   void rejectsWithAReasonAndWaitsAtMostFifteenMinutes() {
     onEachCaseExpectingSome("waits or is rejected", bench -> {
-      PermitDecision decision = permit(bench, randomPod(bench));
-      if (decision instanceof PermitDecision.Reject reject) {
-        assertSuccessOrReason("permit", reject.status());
-      } else if (decision instanceof PermitDecision.WaitAtMost wait) {
-        assertThat(wait.timeout()).as("the timeout, which the engine caps at 15 minutes").isPositive().isLessThanOrEqualTo(LONGEST_WAIT);
-      }
-      return decision != null && !(decision instanceof PermitDecision.Allow);
+      return switch (permit(bench, randomPod(bench))) {
+        case null -> false;
+        case PermitDecision.Allow _ -> false;
+        case PermitDecision.Reject reject -> {
+          assertSuccessOrReason("permit", reject.status());
+          yield true;
+        }
+        case PermitDecision.WaitAtMost wait -> {
+          assertThat(wait.timeout()).as("the timeout, which the engine caps at 15 minutes").isPositive().isLessThanOrEqualTo(LONGEST_WAIT);
+          yield true;
+        }
+      };
     });
   }
 

@@ -107,13 +107,12 @@ public final class CustomLimits {
   }
 
   private static Status onNode(PreFilterDecision decision, String node) {
-    if (decision instanceof PreFilterDecision.Reject reject) {
-      return reject.status();
-    }
-    if (decision instanceof PreFilterDecision.Only only && !only.names().contains(node)) {
-      return Status.unresolvable();
-    }
-    return decision instanceof PreFilterDecision.Skip ? Status.SKIP : Status.SUCCESS;
+    return switch (decision) {
+      case PreFilterDecision.AllNodes _ -> Status.SUCCESS;
+      case PreFilterDecision.Only only -> only.names().contains(node) ? Status.SUCCESS : Status.unresolvable();
+      case PreFilterDecision.Skip _ -> Status.SKIP;
+      case PreFilterDecision.Reject reject -> reject.status();
+    };
   }
 
   private Plugins pluginsOf(PodInfo pod) {

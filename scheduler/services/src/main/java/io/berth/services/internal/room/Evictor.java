@@ -58,23 +58,26 @@ public final class Evictor {
   }
 
   private CompletionStage<Eviction> evictWithinBudgets(RoomRequest.Victim victim, PodInfo winner) {
-    return handle.writes().evict(ObjectRef.of(ResourceKind.PODS, victim.pod().pod()), null).thenApply(outcome -> {
-      if (outcome instanceof EvictionOutcome.Throttled throttled) {
-        return new Eviction.Refused("the API server asks to slow down", throttled.retryAfter(), true);
-      } else if (outcome instanceof EvictionOutcome.BlockedByBudget blocked) {
-        return new Eviction.Refused("a disruption budget refused the eviction: " + blocked.message(), Duration.ZERO, false);
-      } else if (outcome instanceof EvictionOutcome.Failed failed) {
-        return new Eviction.Refused(failed.message(), Duration.ZERO, false);
-      } else if (outcome instanceof EvictionOutcome.AlreadyGone) {
-        return new Eviction.AlreadyGone();
-      } else if (victim.cause().isPlan()) {
-        EventNote note = EventNote.normal("EvictedByPlan", "Evicting", victim.message(), victim.pod().schedulerName());
-        handle.eventRecorder().event(victim.pod(), null, note);
-      } else {
-        tell(victim.pod(), winner, victim.message());
+    return handle.writes().evict(ObjectRef.of(ResourceKind.PODS, victim.pod().pod()), null).thenApply(outcome -> switch (outcome) {
+      case EvictionOutcome.Evicted _ -> {
+        reportEviction(victim, winner);
+        yield new Eviction.Accepted();
       }
-      return new Eviction.Accepted();
+      case EvictionOutcome.AlreadyGone _ -> new Eviction.AlreadyGone();
+      case EvictionOutcome.Throttled throttled -> new Eviction.Refused("the API server asks to slow down", throttled.retryAfter(), true);
+      case EvictionOutcome.BlockedByBudget blocked ->
+          new Eviction.Refused("a disruption budget refused the eviction: " + blocked.message(), Duration.ZERO, false);
+      case EvictionOutcome.Failed failed -> new Eviction.Refused(failed.message(), Duration.ZERO, false);
     });
+  }
+
+  private void reportEviction(RoomRequest.Victim victim, PodInfo winner) {
+    if (victim.cause().isPlan()) {
+      EventNote note = EventNote.normal("EvictedByPlan", "Evicting", victim.message(), victim.pod().schedulerName());
+      handle.eventRecorder().event(victim.pod(), null, note);
+    } else {
+      tell(victim.pod(), winner, victim.message());
+    }
   }
 
   /** Deletes the victim, with the given texts for its condition and for its event. */
@@ -169,14 +172,13 @@ public final class Evictor {
 
   /** The reference has a UID, so that a conflict means that another pod has the name by now. */
   private static Eviction eviction(WriteOutcome<Pod> outcome) {
-    if (outcome.isDone()) {
-      return new Eviction.Accepted();
-    }
-    if (outcome instanceof WriteOutcome.NotFound || outcome instanceof WriteOutcome.Conflict) {
-      return new Eviction.AlreadyGone();
-    }
-    Duration retryAfter = outcome instanceof WriteOutcome.Throttled<Pod> throttled ? throttled.retryAfter() : Duration.ZERO;
-    return new Eviction.Refused(outcome.describe(), retryAfter, outcome instanceof WriteOutcome.Throttled);
+    return switch (outcome) {
+      case WriteOutcome.Done<Pod> _ -> new Eviction.Accepted();
+      case WriteOutcome.NotFound<Pod> _ -> new Eviction.AlreadyGone();
+      case WriteOutcome.Conflict<Pod> _ -> new Eviction.AlreadyGone();
+      case WriteOutcome.Throttled<Pod> throttled -> new Eviction.Refused(outcome.describe(), throttled.retryAfter(), true);
+      case WriteOutcome.Failed<Pod> _ -> new Eviction.Refused(outcome.describe(), Duration.ZERO, false);
+    };
   }
 
   private void tell(PodInfo victim, @Nullable PodInfo preemptor, String note) {

@@ -66,25 +66,21 @@ public final class ScriptPlayer {
   }
 
   private void act(Action action, Origin origin) {
-    if (action instanceof Action.Put put) {
-      List<Manifest> manifests = put.manifests();
-      plane.apply(manifests, put.replace() ? Applier.Mode.FORCE : Applier.Mode.CREATE);
-      warnOfNodesWithoutTheirSlices(manifests, origin);
-    } else if (action instanceof Action.Sequence sequence) {
-      sequence.parts().forEach(part -> act(part, origin));
-    } else if (action instanceof Action.Delete delete) {
-      targets.findToDelete(delete.target(), origin).forEach(object -> delete(object, delete));
-    } else if (action instanceof Action.Finish finish) {
-      pods(finish.target(), origin).filter(pod -> !PodPhases.isFinished(pod))
+    switch (action) {
+      case Action.Put put -> {
+        plane.apply(put.manifests(), put.replace() ? Applier.Mode.FORCE : Applier.Mode.CREATE);
+        warnOfNodesWithoutTheirSlices(put.manifests(), origin);
+      }
+      case Action.Sequence sequence -> sequence.parts().forEach(part -> act(part, origin));
+      case Action.Delete delete -> targets.findToDelete(delete.target(), origin).forEach(object -> delete(object, delete));
+      case Action.DeleteAnyJob _ -> throw new IllegalStateException("the script was not passed to translatedBy: " + origin);
+      case Action.Finish finish -> pods(finish.target(), origin).filter(pod -> !PodPhases.isFinished(pod))
           .forEach(pod -> cluster.update(PodStates.exited(pod, finish.exitCode(), plane.now())));
-    } else if (action instanceof Action.Patch patch) {
-      patch(patch, origin);
-    } else if (action instanceof Action.OnNode on) {
-      targets.find(on.target(), origin).forEach(node -> on.operation().accept(plane.nodes(), node.getMetadata().getName()));
-    } else if (action instanceof Action.Scale scale) {
-      targets.find(scale.target(), origin).forEach(workload -> plane.scale(workload, scale.replicas()));
-    } else if (action instanceof Action.Resize resize) {
-      pods(resize.target(), origin).forEach(pod -> resize(pod, resize.request(), origin));
+      case Action.Patch patch -> patch(patch, origin);
+      case Action.OnNode on ->
+          targets.find(on.target(), origin).forEach(node -> on.operation().accept(plane.nodes(), node.getMetadata().getName()));
+      case Action.Scale scale -> targets.find(scale.target(), origin).forEach(workload -> plane.scale(workload, scale.replicas()));
+      case Action.Resize resize -> pods(resize.target(), origin).forEach(pod -> resize(pod, resize.request(), origin));
     }
   }
 
