@@ -2,13 +2,13 @@ package io.berth.queues.internal.accounting;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.objects.internal.SetMaps;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -46,14 +46,13 @@ public final class PlacedPods {
     Place before = after == null ? places.remove(key) : places.put(key, after);
     if (before != null && !before.equals(after)) {
       NavigableMap<Integer, Set<String>> section = requireNonNull(keys.get(before.section));
-      section.computeIfPresent(before.priority, (priority, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
+      SetMaps.remove(section, before.priority, key);
       keys.remove(before.section, Map.of());
-      keysByNode.computeIfPresent(before.node, (node, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
+      SetMaps.remove(keysByNode, before.node, key);
     }
     if (after != null && !after.equals(before)) {
-      keys.computeIfAbsent(after.section, _ -> new TreeMap<>()).computeIfAbsent(after.priority, _ -> new LinkedHashSet<>())
-          .add(key);
-      keysByNode.computeIfAbsent(after.node, _ -> new LinkedHashSet<>()).add(key);
+      SetMaps.add(keys.computeIfAbsent(after.section, _ -> new TreeMap<>()), after.priority, key);
+      SetMaps.add(keysByNode, after.node, key);
       if (before != null && after.section.preemptible && (!after.section.equals(before.section) || after.priority < before.priority)) {
         onReclassified.accept(after.section.queue);
       }

@@ -12,6 +12,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.SetMaps;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
@@ -352,12 +353,11 @@ public final class PlannedUsage {
     }
     if (before != null) {
       rollUp(before, QueueUsage.ZERO.minus(before.amount));
-      before.reservedClaims.forEach(
-          claim -> winnersByClaim.computeIfPresent(claim, (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
+      before.reservedClaims.forEach(claim -> SetMaps.remove(winnersByClaim, claim, key));
     }
     if (after != null) {
       rollUp(after, after.amount);
-      after.reservedClaims.forEach(claim -> winnersByClaim.computeIfAbsent(claim, _ -> new LinkedHashSet<>()).add(key));
+      after.reservedClaims.forEach(claim -> SetMaps.add(winnersByClaim, claim, key));
     }
     if (before != null && (after == null || after.reservedClaims.isEmpty() || !after.path.equals(before.path))) {
       winnersWithAnyOf(before.reservedClaims).toList().forEach(this::podChanged); // the next of them pays for a shared claim

@@ -3,6 +3,7 @@ package io.berth.queues.internal.search;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.SetMaps;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.victims.EvictionHarm;
@@ -118,9 +119,9 @@ public final class VictimSet {
   /** Adds or removes a pod. An empty set has no entry. */
   private static <K> void file(Map<K, Set<PodInfo>> index, K key, PodInfo pod, int sign) {
     if (sign > 0) {
-      index.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(pod);
+      SetMaps.add(index, key, pod);
     } else {
-      index.computeIfPresent(key, (_, filed) -> filed.remove(pod) && filed.isEmpty() ? null : filed);
+      SetMaps.remove(index, key, pod);
     }
   }
 

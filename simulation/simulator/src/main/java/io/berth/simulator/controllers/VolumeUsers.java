@@ -6,6 +6,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.SetMaps;
 import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.ClaimTemplates;
 import io.berth.objects.internal.volumes.PodVolumes;
@@ -147,8 +148,8 @@ final class VolumeUsers {
   private void use(ObjectKey pod, List<Slot> slots) {
     List<Slot> before = Objects.requireNonNullElse(slots.isEmpty() ? slotsByPod.remove(pod) : slotsByPod.put(pod, slots), List.of());
     if (!before.equals(slots)) {
-      before.forEach(slot -> users.computeIfPresent(slot, (key, all) -> all.remove(pod) && all.isEmpty() ? null : all));
-      slots.forEach(slot -> users.computeIfAbsent(slot, key -> new HashSet<>()).add(pod));
+      before.forEach(slot -> SetMaps.remove(users, slot, pod));
+      slots.forEach(slot -> SetMaps.add(users, slot, pod));
       Stream.concat(before.stream(), slots.stream()).forEach(slotQueue::add);
     }
   }

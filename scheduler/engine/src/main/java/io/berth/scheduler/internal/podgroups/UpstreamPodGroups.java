@@ -15,6 +15,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.CompositePodGroup;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.objects.internal.SetMaps;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -27,7 +28,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -160,11 +160,11 @@ public final class UpstreamPodGroups implements PodGroupSource, BuiltInPlugin {
     if (!Objects.equals(old, spec)) {
       invalidate(ref);
       if (old != null && old.parent != null) {
-        children.computeIfPresent(old.parent, (parent, all) -> all.remove(ref) && all.isEmpty() ? null : all);
+        SetMaps.remove(children, old.parent, ref);
       }
       specs.compute(ref, (key, before) -> spec);
       if (spec != null && spec.parent != null) {
-        children.computeIfAbsent(spec.parent, parent -> new LinkedHashSet<>()).add(ref);
+        SetMaps.add(children, spec.parent, ref);
       }
       invalidate(ref);
     }

@@ -1,6 +1,7 @@
 package io.berth.plugins.internal.index;
 
 import io.berth.framework.selector.Selector;
+import io.berth.objects.internal.SetMaps;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -20,7 +21,7 @@ final class NamespaceClasses {
     group.labels.forEach((key, value) -> {
       Map<String, Set<PodClass>> byValue = byLabel.get(key);
       if (byValue != null) {
-        byValue.computeIfAbsent(value, _ -> new LinkedHashSet<>()).add(group);
+        SetMaps.add(byValue, value, group);
       }
     });
   }
@@ -28,7 +29,7 @@ final class NamespaceClasses {
   void remove(PodClass group) {
     all.remove(group);
     group.labels.forEach((key, value) -> byLabel.computeIfPresent(key, (_, byValue) -> {
-      byValue.computeIfPresent(value, (_, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
+      SetMaps.remove(byValue, value, group);
       return byValue.isEmpty() ? null : byValue;
     }));
   }
@@ -59,7 +60,7 @@ final class NamespaceClasses {
     for (PodClass group : all) {
       String value = group.labels.get(key);
       if (value != null) {
-        byValue.computeIfAbsent(value, _ -> new LinkedHashSet<>()).add(group);
+        SetMaps.add(byValue, value, group);
       }
     }
     if (!byValue.isEmpty()) {

@@ -4,10 +4,10 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.objects.internal.SetMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,7 @@ public final class PreBindWaits {
    */
   public CompletionStage<Status> await(List<String> objects, Condition condition, Cancellation cancellation) {
     Wait wait = new Wait(objects, condition);
-    objects.forEach(key -> byObject.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(wait));
+    objects.forEach(key -> SetMaps.add(byObject, key, wait));
     wait.check();
     if (!wait.result.isDone()) {
       cancellation.onCancel(() -> handle.schedulingExecutor().execute(() -> wait.end(Status.error(String.valueOf(cancellation.reason())))));
@@ -89,7 +89,7 @@ public final class PreBindWaits {
 
     void end(Status status) {
       cancelTimer();
-      objects.forEach(key -> byObject.computeIfPresent(key, (_, waits) -> waits.remove(this) && waits.isEmpty() ? null : waits));
+      objects.forEach(key -> SetMaps.remove(byObject, key, this));
       result.complete(status);
     }
 

@@ -20,6 +20,7 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.SetMaps;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
@@ -479,7 +480,7 @@ public final class PodGroupIndex implements PodGroups {
       wakeUps.changing(oldGroup);
       touched.add(oldGroup);
       oldGroup.remove(member);
-      byRun.computeIfPresent(member.run, (run, all) -> all.remove(member) && all.isEmpty() ? null : all);
+      SetMaps.remove(byRun, member.run, member);
     }
     boolean ranAlone = oldPhase == Member.Phase.BOUND && member.looseGroup != null;
     countInLooseGroup(member, -1);
@@ -599,8 +600,8 @@ public final class PodGroupIndex implements PodGroups {
 
   private void relink(Member member, List<Member.Link> links) {
     if (!links.equals(member.links)) {
-      member.links.forEach(link -> byLink.computeIfPresent(link, (key, all) -> all.remove(member) && all.isEmpty() ? null : all));
-      links.forEach(link -> byLink.computeIfAbsent(link, key -> new LinkedHashSet<>()).add(member));
+      member.links.forEach(link -> SetMaps.remove(byLink, link, member));
+      links.forEach(link -> SetMaps.add(byLink, link, member));
       member.links = links;
     }
   }
@@ -678,7 +679,7 @@ public final class PodGroupIndex implements PodGroups {
     if (found.leaf().children().isEmpty() && group.asDeclared(found.leaf()) != null) {
       member.group = group;
       if (!WatchedJobs.jobOf(member.pod).isEmpty()) {
-        byRun.computeIfAbsent(member.run, run -> new LinkedHashSet<>()).add(member);
+        SetMaps.add(byRun, member.run, member);
         onJobMember.run();
       }
       return;
