@@ -79,11 +79,6 @@ public record Attribute(@Nullable Kind kind, List<Object> values, boolean list) 
     return kind != null && !list;
   }
 
-  /** Whether both are the same single value. */
-  public boolean sameScalar(Attribute other) {
-    return isScalar() && other.isScalar() && kind == other.kind && values.get(0).equals(other.values.get(0));
-  }
-
   /** The values that both have, as a list; {@code null} if there are none or the types differ. */
   public @Nullable Attribute intersection(Attribute other) {
     if (kind == null || kind != other.kind) {

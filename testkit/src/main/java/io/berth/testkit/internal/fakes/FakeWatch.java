@@ -94,11 +94,6 @@ public final class FakeWatch<T extends HasMetadata> implements ClusterEvents.Wat
     return told.list();
   }
 
-  /** Whether it has ended. */
-  public boolean isStopped() {
-    return stopped;
-  }
-
   @Override
   public void close() {
     stop(null);

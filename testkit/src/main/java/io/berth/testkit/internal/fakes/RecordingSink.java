@@ -83,11 +83,6 @@ public final class RecordingSink<T extends HasMetadata> implements EventSink<T> 
     return synced;
   }
 
-  /** Whether the watch has ended. */
-  public boolean isStopped() {
-    return stopped;
-  }
-
   /** Why it ended, or {@code null}. */
   public @Nullable Throwable cause() {
     return cause;

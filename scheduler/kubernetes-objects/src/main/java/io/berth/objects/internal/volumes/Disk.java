@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param handle its identity within the driver
  */
 public record Disk(String driver, String handle) {
-  // Written out, because Filter compares disks for each node and the generated methods are slow on JDK 17.
+  // Written out, because Filter compares disks for each node. Without the full JIT compiler, the generated methods are far slower.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Disk that && handle.equals(that.handle) && driver.equals(that.driver);

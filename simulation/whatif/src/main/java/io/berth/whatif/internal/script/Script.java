@@ -101,11 +101,6 @@ public record Script(List<Step> steps) {
     }
   }
 
-  /** Returns whether a step resizes pods. */
-  public boolean resizes() {
-    return steps.stream().anyMatch(step -> step.action() instanceof Action.Resize);
-  }
-
   /**
    * One change.
    *
