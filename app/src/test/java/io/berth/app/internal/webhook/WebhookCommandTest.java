@@ -209,6 +209,9 @@ final class WebhookCommandTest {
 
     assertThat(refusal(absent)).contains("--tls-cert-file and --tls-key-file, or --self-signed");
     assertThat(refusal(absent, "--self-signed", "--port", "70000")).contains("between 0 and 65535");
+    assertThat(refusal(absent, "--self-signed", "--max-body-bytes=0")).contains("--max-body-bytes is 0", "between 1 and 1073741824");
+    assertThat(refusal(absent, "--self-signed", "--request-timeout=3601")).contains("--request-timeout is 3601", "between 1 and 3600");
+    assertThat(refusal(absent, "--self-signed", "--max-concurrent=0")).contains("--max-concurrent is 0", "between 1 and 1000000");
     assertThat(refusal(absent, "--tls-cert-file", file("a"), "--tls-key-file", file("b"))).contains("cannot use the certificate");
     assertThat(refusal("--ledger", "manifests")).contains("after the word manifests");
     assertThat(refusal("manifests", "--ledger=false", "--ledger-timeout", "5")).contains("has no effect");
