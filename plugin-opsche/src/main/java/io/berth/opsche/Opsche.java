@@ -271,15 +271,15 @@ public final class Opsche
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     parts.trigger().podAttempted();
-    Restriction restriction = enforcer.restrictionOf(pod);
-    if (restriction instanceof Restriction.None) {
-      Set<String> closed = handle.planning().isInTrial() ? enforcer.closedInTrial(pod, snapshot) : Set.of();
-      return closed.isEmpty() ? PreFilterDecision.SKIP : allBut(closed::contains, state);
-    }
-    if (restriction instanceof Restriction.Held held) {
-      return PreFilterDecision.reject(held.status());
-    }
-    return restriction instanceof Restriction.OneNode one ? PreFilterDecision.only(Set.of(one.node())) : allBut(enforcer::touches, state);
+    return switch (enforcer.restrictionOf(pod)) {
+      case Restriction.None _ -> {
+        Set<String> closed = handle.planning().isInTrial() ? enforcer.closedInTrial(pod, snapshot) : Set.of();
+        yield closed.isEmpty() ? PreFilterDecision.SKIP : allBut(closed::contains, state);
+      }
+      case Restriction.OtherNodes _ -> allBut(enforcer::touches, state);
+      case Restriction.OneNode one -> PreFilterDecision.only(Set.of(one.node()));
+      case Restriction.Held held -> PreFilterDecision.reject(held.status());
+    };
   }
 
   private static PreFilterDecision allBut(Predicate<String> closed, CycleState state) {
