@@ -7,7 +7,7 @@ from pathlib import Path
 
 from builds import command_of
 
-LEVEL = 0.02  # of the sign test; six worlds that got worse reach it, if none got better
+LEVEL = 0.05  # of the sign test; five worlds that got worse reach it, if none got better
 
 
 def is_clearly_more(worse, better):
@@ -39,5 +39,5 @@ def failing_with_other_build(options, seeds):
         words += ['--keep', options.keep / 'beside'] if options.keep else []
         subprocess.run([sys.executable, sys.argv[0], *words], stdout=subprocess.DEVNULL)
         if not listed.exists():
-            raise SystemExit('the judge did not come to an end with the other build')
+            raise SystemExit('FAIL the other build cannot play these worlds, or has a failure that is never tolerated')
         return set(map(int, listed.read_text().split()))

@@ -50,7 +50,8 @@ class Tally:
         passed, failed, expected = (self.seeds[outcome] for outcome in (PASSED, FAILED, EXPECTED))
         too_many = bool(failed)
         if self.options.list_failed:
-            self.options.list_failed.write_text(' '.join(map(str, failed + expected)))
+            if not is_grave:  # a run without a report is grave, and must not excuse a seed
+                self.options.list_failed.write_text(' '.join(map(str, failed + expected)))
         elif self.options.beside is not None:
             too_many = is_clearly_worse(passed, failed, lambda seeds: failing_with_other_build(self.options, seeds))
         parts = [f'{len(passed)} {PASSED}', f'{len(failed)} {FAILED}']
