@@ -120,6 +120,7 @@ public abstract class PreBindContract<P extends PreBindPlugin> extends PluginCon
   }
 
   private CompletableFuture<Status> start(Bench<P> bench, Attempt attempt, Cancellation cancellation) {
+    bench.handle().preBinding(attempt.assumed.uid(), reason -> false); // for a plugin that marks the pod
     CompletionStage<Status> stage = bench.plugin().preBind(attempt.state, attempt.assumed, Attempt.NODE, cancellation);
     return requireNonNull(stage, "preBind returned null").exceptionally(Status::error).toCompletableFuture();
   }

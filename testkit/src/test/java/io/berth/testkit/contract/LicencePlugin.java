@@ -152,6 +152,9 @@ final class LicencePlugin implements PreEnqueuePlugin, FilterPlugin, ReservePlug
     if (!prepared.add(pod.uid()) && mistake == Mistake.NOT_IDEMPOTENT) {
       return completedFuture(Status.error("the licence already exists"));
     }
+    if (!handle.podInPreBind(pod.uid()).markPrebound()) { // an activation cannot be undone
+      return completedFuture(Status.error("cancelled"));
+    }
     var activated = new CompletableFuture<Status>();
     if (mistake != Mistake.NEVER_COMPLETES) {
       handle.timers().schedule(Duration.ofSeconds(30), () -> activated.complete(success()));

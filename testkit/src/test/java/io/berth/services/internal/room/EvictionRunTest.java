@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.PodInPreBind;
 import io.berth.framework.cluster.EvictionOutcome;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
@@ -105,6 +107,24 @@ class EvictionRunTest {
     assertThat(bench.writes.requests()).containsExactly("evict default/first");
     assertThat(reservation.state()).isEqualTo(Reservation.State.ABANDONED);
     assertThat(reservation.reason()).contains("budget web");
+  }
+
+  @Test
+  void aPlanTakesBackAVictimInPreBindUnlessAPluginHasMarkedIt() {
+    PodInfo cancellable = inPreBind("cancellable", reason -> true);
+    PodInfo marked = inPreBind("marked", reason -> false);
+
+    bench.open(request(PLAN_EVICTION, winner, cancellable, marked));
+
+    assertThat(bench.writes.requests()).containsExactly("evict default/marked");
+  }
+
+  /** Returns a pod that the scheduler has assumed on the node, and that has no node in the cluster. */
+  private PodInfo inPreBind(String name, PodInPreBind phase) {
+    bench.handle.cache().pods(pod(name).on("n1"));
+    bench.handle.objects(ResourceKind.PODS).add(pod(name).obj());
+    bench.handle.preBinding(name, phase);
+    return pod(name).on("n1").info();
   }
 
   @Test

@@ -48,13 +48,21 @@ public final class Evictor {
   CompletionStage<Eviction> evict(RoomRequest request, RoomRequest.Victim victim) {
     PodInfo winner = request.placements().get(0).pod();
     String cause = victim.cause().isPreemption() ? PREEMPTING : victim.message();
-    return request.respectsBudgets() && !isUnbound(victim.pod())
-        ? evictWithinBudgets(victim, winner)
-        : delete(victim.pod(), winner, cause, victim.message());
+    if (!request.respectsBudgets()) {
+      return delete(victim.pod(), winner, cause, victim.message());
+    }
+    CompletionStage<Eviction> takenBack = takeBackIfUnbound(victim.pod(), winner, victim.message());
+    return takenBack != null ? takenBack : evictWithinBudgets(victim, winner);
   }
 
-  private boolean isUnbound(PodInfo victim) {
-    return handle.waitingPod(victim.uid()) != null || handle.podInPreBind(victim.uid()) != null;
+  /** Returns {@code null} if the victim must be evicted through the API server instead. */
+  private @Nullable CompletionStage<Eviction> takeBackIfUnbound(PodInfo victim, @Nullable PodInfo preemptor, String note) {
+    PodInfo latest = LivePods.latest(handle, victim);
+    CompletionStage<Eviction> takenBack = latest != null && !latest.nodeName().isEmpty() ? null : takeBack(victim);
+    if (takenBack != null) {
+      tell(victim, preemptor, note + " (in kube-scheduler memory).");
+    }
+    return takenBack;
   }
 
   private CompletionStage<Eviction> evictWithinBudgets(RoomRequest.Victim victim, PodInfo winner) {
@@ -82,12 +90,11 @@ public final class Evictor {
 
   /** Deletes the victim, with the given texts for its condition and for its event. */
   CompletionStage<Eviction> delete(PodInfo victim, @Nullable PodInfo preemptor, String cause, String note) {
-    PodInfo latest = LivePods.latest(handle, victim);
-    CompletionStage<Eviction> takenBack = latest != null && !latest.nodeName().isEmpty() ? null : takeBack(victim);
+    CompletionStage<Eviction> takenBack = takeBackIfUnbound(victim, preemptor, note);
     if (takenBack != null) {
-      tell(victim, preemptor, note + " (in kube-scheduler memory).");
       return takenBack;
     }
+    PodInfo latest = LivePods.latest(handle, victim);
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, victim.pod());
     return mark(ref, latest == null ? victim : latest, Objects.requireNonNullElse(preemptor, victim).schedulerName() + ": " + cause)
         .thenCompose(
