@@ -48,9 +48,9 @@ final class ReleaseRights {
     client.resourceList(Files.readString(berth.script().resolveSibling("conformance/release-rights.yaml"))).create();
     client.resourceList(SHARED).serverSideApply();
     client.resource(KaiQueue.of("open", "")).create();
-    checks.check("with the rights of the release's queues-rbac.yaml, queues schedule, and each missing right is named once",
+    checks.check("with the rights of the first release's queues-rbac.yaml, queues schedule, and each missing right is named once",
         () -> play("example", "queues.yaml", "system:kube-scheduler", "release-example"));
-    checks.check("so they do with the rights of the release's chart", () -> play("chart", "queues.yaml", "release-chart"));
+    checks.check("so they do with the rights of the first release's chart", () -> play("chart", "queues.yaml", "release-chart"));
     checks.check("so does fair share", () -> play("sharing", "fair-share.yaml", "release-chart"));
   }
 
