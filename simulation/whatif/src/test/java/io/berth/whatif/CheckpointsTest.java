@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulated jobs that save their work. The team {@code guest} borrows the two nodes of {@code owner}. */
+@Tag("queues")
 class CheckpointsTest {
   private static final String CLUSTER = node("n1") + node("n2") + queue("owner", 16) + queue("guest", 0);
 

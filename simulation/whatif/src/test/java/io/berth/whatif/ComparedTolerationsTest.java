@@ -8,11 +8,13 @@ import io.berth.whatif.result.SimulationResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Controllers and queues read tolerations with {@code Gt} and {@code Lt} as the plugin TaintToleration does. */
+@Tag("queues")
 class ComparedTolerationsTest {
   private static final String TAINT = "{key: sla, value: '950', effect: NoExecute}";
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("queues")
 class JobLogRunTest {
   private static final Path GPU_CLUSTER = Path.of("../../examples/config/gpu-cluster.yaml");
   private static final String QUEUES = queue("owner", 16) + queue("guest-lab", 0);

@@ -7,6 +7,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.workloads.JobState;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.objects.internal.workloads.ReplicaNames;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.Pods;
@@ -37,7 +38,6 @@ final class ReplacingControllers {
   /** The mark of an owner or template that the berth command has derived from pods, because the input lacks it. */
   private static final String INFERRED = AnnotationKeys.INFERRED;
   private static final String REPLICA_FAILURE = "ReplicaFailure";
-  private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
   /** The replacement of one version of a pod under one version of its owner, and the reasons against planning it. */
   record Prediction(PodInfo pod, @Nullable HasMetadata owner, PodInfo replacement, List<Pin> pins) {}
@@ -198,7 +198,7 @@ final class ReplacingControllers {
     if (perIndex != null && (failures.matches("\\d{1,9}") ? Integer.parseInt(failures) : 0) >= perIndex) {
       return 0;
     }
-    int limit = Objects.requireNonNullElse(job.getSpec().getBackoffLimit(), perIndex == null ? DEFAULT_BACKOFF_LIMIT : Integer.MAX_VALUE);
+    int limit = Jobs.backoffLimit(job.getSpec());
     var status = job.getStatus();
     var uncounted = status == null ? null : status.getUncountedTerminatedPods();
     int failed = status == null ? 0 : Objects.requireNonNullElse(status.getFailed(), 0);

@@ -27,7 +27,7 @@ public enum QosClass {
     this.apiName = apiName;
   }
 
-  /** Returns the class of a spec that has its defaults. The resources of the whole pod decide if it has any, and else its containers'. */
+  /** Returns the class by the pod's own resources if it has any, and else by its containers'. A missing request equals its limit. */
   public static QosClass of(PodSpec spec) {
     PodAmounts whole = PodAmounts.of(spec.getResources());
     List<PodAmounts> parts =
@@ -45,7 +45,7 @@ public enum QosClass {
   private static boolean isGuaranteed(PodAmounts part) {
     return RESOURCES.stream().allMatch(name -> {
       ExactQuantity limit = amount(part.limits(), name);
-      return !limit.isZero() && limit.compareTo(amount(part.requests(), name)) == 0;
+      return !limit.isZero() && limit.compareTo(part.requests().getOrDefault(name, limit)) == 0;
     });
   }
 

@@ -112,7 +112,10 @@ public final class JobRoom implements RoomHold {
    */
   public JobRoom(Reason reason, String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
       InQueues inQueues, Function<PodInfo, Access> access) {
-    this(reason, plugin, view, vacating, devices, inQueues, access, Details.NONE);
+    this(reason, plugin, view, vacating, devices, inQueues, access, switch (reason) {
+      case TURN, TURN_AT_LIMIT, LATER_PODS, KEPT_PLACES -> Details.NONE;
+      case STARTING_NODES, LOST_MEMBERS, LOST_JOB, REPLICAS -> throw new IllegalArgumentException("use the factory method for " + reason);
+    });
   }
 
   private JobRoom(Reason reason, String plugin, JobHold view, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices,
