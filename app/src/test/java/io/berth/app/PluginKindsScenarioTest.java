@@ -144,7 +144,8 @@ final class PluginKindsScenarioTest {
   @MethodSource("changes")
   void objectsComeFromManifestsScriptsAndRecordings(PluginRegistry plugins, String manifests, String step) {
     files.with("more.yaml", manifests).with("script.yaml", "- {at: 30s, " + step + "}");
-    for (String line : List.of("record cluster.yaml more.yaml --script script.yaml --out run.berth", "simulate --replay run.berth")) {
+    for (String line : List.of("record cluster.yaml more.yaml --script script.yaml --keep data --out run.berth",
+        "simulate --replay run.berth")) {
       assertThat(files.run(Berth.command(plugins), line + " --timeline").clean())
           .containsPattern(" 0s +default/web .*2 frozen")
           .containsPattern("30s +default/web .*large");
@@ -204,7 +205,7 @@ final class PluginKindsScenarioTest {
 
   @Test
   void aRecordedKindWithoutObjectsGivesNoWarning() {
-    files.run(Berth.command(byFreeze()), "record cluster.yaml --out run.berth").clean();
+    files.run(Berth.command(byFreeze()), "record cluster.yaml --keep teams --out run.berth").clean();
     assertThat(files.run(Berth.command(byFreeze()), "simulate --replay run.berth").clean()).contains("1 on the same node");
   }
 
@@ -217,7 +218,7 @@ final class PluginKindsScenarioTest {
         - {at: 2s, patch: configmap/ops/freeze, with: {metadata: {labels: {a: c}}}}
         - {at: 3s, delete: configmap/ops/freeze}
         """);
-    files.run(Berth.command(plugins), "record cluster.yaml more.yaml --script script.yaml --out run.berth").clean();
+    files.run(Berth.command(plugins), "record cluster.yaml more.yaml --script script.yaml --keep data --out run.berth").clean();
     assertThat(Pattern.compile("(\\w+)\":\"configmaps").matcher(recorded()).results().map(found -> found.group(1)))
         .containsExactly("initial", "update", "update", "delete");
   }
@@ -247,8 +248,32 @@ final class PluginKindsScenarioTest {
           sparkConf: {spark.password: hush4, spark.executor.memory: 9g}
           template: {spec: {containers: [{name: main, args: [hush5], workingDir: /hush6}]}}
         """);
-    files.run(Berth.command(gated(generic("freezes", "Freeze"), any -> true)), "record cluster.yaml more.yaml --out run.berth");
+    files.run(Berth.command(gated(generic("freezes", "Freeze"), any -> true)),
+        "record cluster.yaml more.yaml --keep spark.executor.memory --out run.berth");
     assertThat(recorded()).contains("staging", "\"cores\":7", "9g", "main").doesNotContain("hush");
+  }
+
+  @Test
+  void aProgramWithOwnPluginsIsWarnedOnceThatTheirTextIsOmitted() throws IOException {
+    files.with("more.yaml", SETTINGS);
+    assertThat(files.run(Berth.command(byConfigMap()), "record cluster.yaml more.yaml --out run.berth").err())
+        .containsOnlyOnce("warning").contains("pass --keep FIELD");
+    assertThat(recorded()).contains("\"frozen\":\"<omitted>\"");
+    files.run(Berth.command(), "record cluster.yaml --out run.berth").clean();
+  }
+
+  @Test
+  void aPluginThatReplacesABuiltInOneCountsAsOwn() {
+    PluginRegistry plugins = PluginRegistry.builtIn().with("NodePorts", _ -> gate("NodePorts", CONFIG_MAPS.all(), _ -> false));
+    assertThat(files.run(Berth.command(plugins), "record cluster.yaml --out run.berth").err()).contains("pass --keep FIELD");
+  }
+
+  @Test
+  void aRecordingKeepsANamedAnnotationUnlessItIsAnonymised() throws IOException {
+    String line = "record cluster.yaml --keep example.com/team --out run.berth";
+    files.run(Berth.command(), line).clean();
+    assertThat(recorded()).contains("\"example.com/team\":\"red\"").doesNotContain("hush");
+    assertThat(files.run(Berth.command(), line + " --anonymise").refused()).contains("--keep can't be combined");
   }
 
   @Test

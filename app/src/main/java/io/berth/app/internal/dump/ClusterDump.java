@@ -13,7 +13,6 @@ import io.berth.manifests.Source;
 import io.berth.objects.internal.Plurals;
 import io.berth.whatif.internal.input.LiveCluster;
 import io.berth.whatif.internal.rules.WorkloadRules;
-import io.berth.whatif.internal.workload.OmittedValues;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,16 +149,14 @@ public final class ClusterDump {
   /**
    * Returns the objects as trees, each parsed when it is accessed.
    *
-   * @param full whether to keep the values that may be secrets
+   * @param filter returns the tree to write for an object
    */
-  public List<Map<?, ?>> items(boolean full) {
-    var omitted = new OmittedValues();
+  public List<Map<?, ?>> items(UnaryOperator<Map<?, ?>> filter) {
     List<byte[]> texts = List.copyOf(objects.values());
     return new AbstractList<>() {
       @Override
       public Map<?, ?> get(int index) {
-        Map<?, ?> object = json.unmarshal(new ByteArrayInputStream(texts.get(index)), Map.class);
-        return full ? object : omitted.omitFrom(object);
+        return filter.apply(json.unmarshal(new ByteArrayInputStream(texts.get(index)), Map.class));
       }
 
       @Override

@@ -7,6 +7,7 @@ import io.berth.app.internal.OptionChecks;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.StreamWriter;
 import io.berth.app.internal.run.LogTimes;
+import io.berth.app.internal.dump.KeepOption;
 import io.berth.app.internal.simulate.SimulationOptions;
 import io.berth.app.internal.simulate.SimulationRun;
 import io.berth.cluster.UnusableException;
@@ -91,6 +92,8 @@ public final class RecordingCommand implements Callable<Integer> {
   @Option(names = "--annotation", paramLabel = "KEY", description = "Record this annotation for a plugin; may be given several times.")
   private List<String> annotations = new ArrayList<>();
 
+  @Mixin private KeepOption keep = new KeepOption();
+
   @Option(names = "--for", paramLabel = "TIME", description = "How long to record the cluster of --kubeconfig, such as 90s or 2h.")
   private @Nullable String length;
 
@@ -107,7 +110,7 @@ public final class RecordingCommand implements Callable<Integer> {
   }
 
   private void startRecorder(SimulationRun run, InMemoryCluster cluster, VirtualTime time, OutputFile file) {
-    PluginInputs inputs = toRecord(run.pluginInputs().orElseThrow());
+    PluginInputs inputs = toRecord(run, run.pluginInputs().orElseThrow());
     try {
       recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, file.stream(), options(), inputs);
     } catch (IOException e) {
@@ -120,6 +123,9 @@ public final class RecordingCommand implements Callable<Integer> {
     OptionChecks.refuseEmpty(spec);
     if (anonymise && !annotations.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--annotation can't be combined with --anonymise: its values cannot be anonymised.");
+    }
+    if (anonymise && !keep.fields().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--keep can't be combined with --anonymise: its text cannot be anonymised.");
     }
     if (OutputFile.isStandardOutput(out) && "-".equals(String.valueOf(spec.findOption("--html").<Path>getValue()))) {
       throw new ParameterException(spec.commandLine(), "Standard output can take only one of --out and --html; name a file for the other.");
@@ -166,20 +172,23 @@ public final class RecordingCommand implements Callable<Integer> {
       return ExitCodes.UNUSABLE;
     }
     try {
-      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(inputs.get()), this::open, this::report);
+      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(run, inputs.get()), this::open, this::report);
     } catch (UnusableException e) {
       Output.error(String.valueOf(e.getMessage()), console);
       return ExitCodes.UNUSABLE;
     }
   }
 
-  /** Adds the annotations to record, and warns of inputs that will be missing from the recording. */
-  private PluginInputs toRecord(PluginInputs inputs) {
+  /** Adds the annotations and fields to record, and warns of inputs that will be missing from the recording. */
+  private PluginInputs toRecord(SimulationRun run, PluginInputs inputs) {
     String why = anonymise ? "they cannot be anonymised" : "they are secret";
     for (ResourceKind<?> kind : inputs.withheld(options())) {
       console.err().println("warning: a plugin reads " + kind + ", which are left out because " + why + "; a replay may decide otherwise");
     }
-    return inputs.withAnnotations(annotations);
+    if (!anonymise) {
+      keep.warnOfOwnPlugins(plugins, run.runsOwnCode(), console);
+    }
+    return inputs.withAnnotations(annotations).withFields(keep.fields());
   }
 
   private ClusterRecorder.Options options() {

@@ -6,6 +6,7 @@ import io.berth.app.internal.Console;
 import io.berth.app.internal.OptionChecks;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.dump.ClusterDump;
+import io.berth.app.internal.dump.KeepOption;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.WatchScope;
@@ -25,6 +26,7 @@ import io.berth.whatif.internal.questions.QueuesQuestion;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TreeWriter;
 import io.berth.whatif.internal.rules.WorkloadRules;
+import io.berth.whatif.internal.workload.OmittedValues;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -50,7 +53,7 @@ import picocli.CommandLine.Spec;
       "",
       "Lists nodes, pods, workloads, namespaces, services, classes, budgets, quotas, devices, volumes, queues, pod groups of "
           + "every format, and the kinds that your own plugins watch. Nothing is written to the cluster. "
-          + "Secrets are never read. Environment values, commands, arguments and the last applied manifest are omitted.",
+          + "Secrets are never read. Text that Berth does not read, such as environment values and most annotations, is omitted.",
       ""
     },
     footer = {
@@ -84,6 +87,8 @@ public final class DumpCommand implements Callable<Integer> {
   @Option(names = "--workload-rules", paramLabel = "FILE", description = "Rules whose custom workloads are listed too; may be repeated.")
   private List<Path> ruleFiles = new ArrayList<>();
 
+  @Mixin private KeepOption keep = new KeepOption();
+
   @Option(names = "--full", description = "Omit nothing, so that --apply sees every change. The file may then hold passwords.")
   private boolean full;
 
@@ -91,6 +96,7 @@ public final class DumpCommand implements Callable<Integer> {
 
   private final Console console;
   private final PluginRegistry plugins;
+  private boolean runsOwnCode;
 
   /** Creates the command with the plugins that profiles can use. */
   public DumpCommand(Console console, PluginRegistry plugins) {
@@ -111,7 +117,11 @@ public final class DumpCommand implements Callable<Integer> {
     WorkloadRules rules = WorkloadRules.read(ruleFiles, problems);
     ClusterDump dump = problems.hasErrors() ? null : ClusterDump.read(kubeconfig, scopes, rules, problems);
     if (dump != null) {
-      write(dump, problems);
+      if (!full) {
+        keep.warnOfOwnPlugins(plugins, runsOwnCode, console);
+      }
+      var omitted = new OmittedValues(keep.fields(), rules::fieldsReadOf);
+      write(dump, dump.items(full ? object -> object : omitted::omitFrom), problems);
     }
     return Output.printProblems(problems, console);
   }
@@ -123,6 +133,7 @@ public final class DumpCommand implements Callable<Integer> {
     List<WatchScope<?>> scopes = new ArrayList<>(ofBuiltInPlugins());
     try (World world = configuration == null ? null : World.watching(configuration)) {
       scopes.addAll(world == null ? List.of() : world.watches());
+      runsOwnCode = world != null && world.runsOwnCode();
     } catch (IllegalArgumentException e) {
       problems.error(Problem.ofFile(Objects.toString(config, "the default profile"), String.valueOf(e.getMessage()), ""));
     }
@@ -133,7 +144,7 @@ public final class DumpCommand implements Callable<Integer> {
   }
 
   /** Returns what a simulation reads with all feature gates, queues and every format of gangs. */
-  private static List<WatchScope<?>> ofBuiltInPlugins() {
+  public static List<WatchScope<?>> ofBuiltInPlugins() {
     PluginRegistry all = QueuesQuestion.withQueues(PluginRegistry.builtIn())
         .enabled(VolcanoPodGroups.NAME).enabled(SchedulerPluginsPodGroups.NAME);
     FeatureGates gates = FeatureGates.defaults();
@@ -145,18 +156,18 @@ public final class DumpCommand implements Callable<Integer> {
     }
   }
 
-  private void write(ClusterDump dump, Problems problems) {
+  private void write(ClusterDump dump, List<Map<?, ?>> items, Problems problems) {
     if (!dump.forbidden().isEmpty()) {
       String what = "the dump lacks " + String.join(", ", dump.forbidden()) + ", which this user may not list";
       problems.warning("forbidden", new Problem(null, "", "", what, "grant list on those that the cluster has"));
     }
     if (out == null || OutputFile.isStandardOutput(out)) {
-      print(dump, console.out());
+      print(items, console.out());
       return;
     }
     try (OutputFile file = OutputFile.openPrivate(out)) { // a full dump may hold passwords
       var writer = new PrintWriter(file.stream(), false, StandardCharsets.UTF_8);
-      print(dump, writer);
+      print(items, writer);
       if (writer.checkError()) {
         throw new IOException("the write failed; the disk may be full");
       }
@@ -167,8 +178,8 @@ public final class DumpCommand implements Callable<Integer> {
     }
   }
 
-  private void print(ClusterDump dump, PrintWriter writer) {
-    Map<String, Object> list = ReportTree.map("apiVersion", "v1", "kind", "List", "items", dump.items(full));
+  private void print(List<Map<?, ?>> items, PrintWriter writer) {
+    Map<String, Object> list = ReportTree.map("apiVersion", "v1", "kind", "List", "items", items);
     if (format == null ? String.valueOf(out).toLowerCase(Locale.ROOT).endsWith(".json") : format == Format.JSON) {
       TreeWriter.json(list, writer);
     } else {

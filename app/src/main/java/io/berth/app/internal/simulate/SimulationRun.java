@@ -41,6 +41,7 @@ public final class SimulationRun {
   private final Console console;
   private final PluginRegistry plugins;
   private @Nullable PluginInputs pluginInputs;
+  private boolean runsOwnCode;
 
   /** Creates a run. The options are read when it is executed. */
   public SimulationRun(SimulationOptions options, Console console, PluginRegistry plugins) {
@@ -67,7 +68,7 @@ public final class SimulationRun {
     capacity.check(options);
     if (PageOutput.canBeWritten(options.html, read, problems)) {
       var output = new ReportOutput(options, console, world -> {
-        pluginInputs = world.pluginInputs();
+        notePlugins(world);
         world.beforeStart(() -> beforeStart.accept(world.cluster(), world.time()));
       });
       if (options.replay == null && !options.trace.isGiven()) {
@@ -86,8 +87,19 @@ public final class SimulationRun {
     var problems = new Problems();
     Optional<World> world = world(problems);
     Output.printProblems(problems, console);
+    world.ifPresent(this::notePlugins);
     world.ifPresent(World::close);
-    return world.map(World::pluginInputs);
+    return Optional.ofNullable(pluginInputs);
+  }
+
+  /** Returns whether a profile has a plugin or an eviction rule of the user's program. Call {@link #pluginInputs} first. */
+  public boolean runsOwnCode() {
+    return runsOwnCode;
+  }
+
+  private void notePlugins(World world) {
+    pluginInputs = world.pluginInputs();
+    runsOwnCode = world.runsOwnCode();
   }
 
   private int simulate(ReportOutput output, Problems problems) {

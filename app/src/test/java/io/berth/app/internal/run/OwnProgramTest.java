@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program with a plugin of its own, against a mock API server. */
 @Tag("custom")
@@ -86,7 +88,7 @@ final class OwnProgramTest {
     server.serve("/api/v1/pods", Fixtures.pod("web").req("cpu", "1").obj());
     server.serve(
         "/api/v1/namespaces/ops/configmaps",
-        new ConfigMapBuilder().withNewMetadata().withNamespace("ops").withName("pin").endMetadata().addToData("small", "").build());
+        new ConfigMapBuilder().withNewMetadata().withNamespace("ops").withName("pin").endMetadata().addToData("small", "y").build());
     return server;
   }
 
@@ -116,10 +118,26 @@ final class OwnProgramTest {
     String file = folder.resolve("live.berth").toString();
     try (MockApiServer server = cluster()) {
       String kubeconfig = server.kubeconfig(folder).toString();
-      assertThat(OwnScheduler.command().execute(out, out, "record", "--kubeconfig", kubeconfig, "--for", "0", "--out", file)).isZero();
+      String[] record = {"record", "--kubeconfig", kubeconfig, "--for", "0", "--keep", "data", "--out", file};
+      assertThat(OwnScheduler.command().execute(out, out, record)).isZero();
     }
     assertThat(OwnScheduler.command().execute(out, out, "simulate", "--replay", file)).isZero();
     assertThat(text.toString()).containsPattern("web +- +small").doesNotContain("warning");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"-oyaml, true", "--keep=data, false", "--full, false"})
+  void aDumpWarnsOnceIfItOmitsTheDataOfThePluginsConfigMap(String option, boolean isOmitted) throws IOException {
+    var out = new StringWriter();
+    var err = new StringWriter();
+    try (MockApiServer server = cluster()) {
+      String[] dump = {"dump", "--kubeconfig", server.kubeconfig(folder).toString(), option};
+      assertThat(OwnScheduler.command().execute(new PrintWriter(out), new PrintWriter(err), dump)).isZero();
+    }
+    assertThat(out.toString()).contains("kind: ConfigMap");
+    assertThat(out.toString().contains("<omitted")).isEqualTo(isOmitted);
+    assertThat(err.toString().lines()).hasSize(isOmitted ? 1 : 0).allMatch(line -> line.contains("pass --keep FIELD"));
   }
 
   @Test

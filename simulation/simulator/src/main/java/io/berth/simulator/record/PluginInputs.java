@@ -2,6 +2,7 @@ package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.simulator.internal.KeptText;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
@@ -17,13 +18,13 @@ import java.util.stream.Stream;
 /**
  * Objects and annotations that plugins read and that a recording does not contain by default. Immutable.
  *
- * <p>These objects are recorded whole, because the recorder cannot know which fields matter. For the same reason it cannot anonymise them:
- * an anonymised recording contains no plugin inputs, except the pod groups of Kubernetes. Secrets are never recorded, and
- * neither are the environment, arguments and volume paths of a pod template.
+ * <p>These objects are recorded with all their fields, because the recorder cannot know which ones matter. For the same reason it cannot
+ * anonymise them: an anonymised recording contains no plugin inputs, except the pod groups of Kubernetes. Secrets are never recorded.
+ * Text that Berth itself does not read, such as the data of a ConfigMap, becomes a placeholder unless {@link #withFields} names it.
  */
 public final class PluginInputs {
   /** No additional objects or annotations. */
-  public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of());
+  public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of(), Set.of());
 
   /** Backfill reads whether a RayJob's pods end, and finds it through their RayCluster. Most clusters have neither kind. */
   static final List<ResourceKind<?>> OPTIONAL_OWNERS = List.of(
@@ -37,20 +38,32 @@ public final class PluginInputs {
 
   private final List<WatchScope<?>> scopes;
   private final Set<String> annotations;
+  private final Set<String> fields;
 
-  private PluginInputs(List<WatchScope<?>> scopes, Set<String> annotations) {
+  private PluginInputs(List<WatchScope<?>> scopes, Set<String> annotations, Set<String> fields) {
     this.scopes = scopes;
     this.annotations = annotations;
+    this.fields = fields;
   }
 
   /** Returns the inputs of a scheduler with these watches. Kinds that recordings contain by default are ignored. */
   public static PluginInputs of(Collection<WatchScope<?>> watches) {
-    return new PluginInputs(watches.stream().filter(scope -> RecordedKind.of(scope.kind().toString()).isEmpty()).toList(), Set.of());
+    List<WatchScope<?>> further = watches.stream().filter(scope -> RecordedKind.of(scope.kind().toString()).isEmpty()).toList();
+    return new PluginInputs(further, Set.of(), Set.of());
   }
 
-  /** Returns a copy with which these annotations of pods, nodes and the other default kinds are recorded. */
+  /** Returns a copy with which these annotations are recorded. */
   public PluginInputs withAnnotations(Collection<String> keys) {
-    return new PluginInputs(scopes, Set.copyOf(keys));
+    return new PluginInputs(scopes, Set.copyOf(keys), fields);
+  }
+
+  /**
+   * Returns a copy with which these fields of any kind are recorded with their text.
+   *
+   * @param names the ends of paths, such as {@code data} or {@code containers.args}
+   */
+  public PluginInputs withFields(Collection<String> names) {
+    return new PluginInputs(scopes, annotations, Set.copyOf(names));
   }
 
   /** Returns the additional kinds. */
@@ -85,8 +98,9 @@ public final class PluginInputs {
     Stream<RecordedKind<?>> owners = ownerKinds().stream().filter(kind -> !options.anonymise() || kind.type() == Job.class)
         .map(kind -> RecordedKind.typed(kind, WorkloadFields.ofOwner(kind)));
     Stream.concat(owners, RecordedKind.of(options.devices()).stream())
-        .forEach(kind -> all.add(options.anonymise() ? kind : kind.withAnnotations(annotations)));
-    return all;
+        .forEach(kind -> all.add(options.anonymise() ? kind : kind.withReadAnnotations()));
+    var kept = new KeptText(Stream.concat(fields.stream(), annotations.stream().map(key -> "metadata.annotations." + key)).toList());
+    return options.anonymise() ? all : all.stream().<RecordedKind<?>>map(kind -> kind.withOnly(kept)).toList();
   }
 
   /** Returns the watches that record a kind. */

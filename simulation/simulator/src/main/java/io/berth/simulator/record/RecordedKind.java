@@ -3,7 +3,7 @@ package io.berth.simulator.record;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.ModelJson;
-import io.berth.simulator.internal.PrivateValues;
+import io.berth.simulator.internal.KeptText;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +20,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A kind that is recorded. */
 record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
+
+  private static final String OMITTED = "<omitted>";
 
   /** Devices and claims. */
   static final List<RecordedKind<?>> DEVICES =
@@ -63,7 +65,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     return Optional.ofNullable(BY_NAME.get(text));
   }
 
-  /** Returns a kind whose objects are recorded with their type and all fields, except bookkeeping and what may be a secret. */
+  /** Returns a kind whose objects are recorded with their type and all fields, except bookkeeping and what only a kubelet reads. */
   static <T extends HasMetadata> RecordedKind<T> whole(ResourceKind<T> kind) {
     return new RecordedKind<>(kind, (value, names) -> {
       Map<String, Object> tree = fieldsOf(value);
@@ -72,7 +74,7 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
       Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
       metadata.keySet().removeAll(Set.of("resourceVersion", "managedFields"));
       WorkloadFields.removeRuntimeFields(tree);
-      return PrivateValues.replace(tree, secret -> null);
+      return tree;
     });
   }
 
@@ -87,12 +89,12 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
     });
   }
 
-  /** Returns this kind with these annotations, and those that built-in plugins read, added to its recorded fields. */
-  RecordedKind<T> withAnnotations(Set<String> keys) {
+  /** Returns this kind with the annotations that built-in plugins read added to its recorded fields. */
+  RecordedKind<T> withReadAnnotations() {
     return new RecordedKind<>(kind, (value, names) -> {
       Map<String, Object> tree = fieldsOf(fields.copy(value, names));
       Map<String, Object> kept = new TreeMap<>(fieldsOf(fieldsOf(fieldsOf(value).get("metadata")).get("annotations")));
-      kept.keySet().removeIf(key -> !keys.contains(key) && !AnnotationKeys.isRead(key));
+      kept.keySet().removeIf(key -> !AnnotationKeys.isRead(key));
       if (!kept.isEmpty()) {
         Map<String, Object> metadata = fieldsOf(tree.get("metadata"));
         kept.putAll(fieldsOf(metadata.get("annotations")));
@@ -100,6 +102,23 @@ record RecordedKind<T extends HasMetadata>(ResourceKind<T> kind, Field fields) {
       }
       return tree;
     });
+  }
+
+  /** Returns this kind with a placeholder for all text that a dump would omit, and with the fields that the user has named. */
+  RecordedKind<T> withOnly(KeptText kept) {
+    return new RecordedKind<>(kind, (value, names) -> {
+      if (!kept.hasNamedFields()) {
+        return filtered(fields.copy(value, names), kept);
+      }
+      Map<String, @Nullable Object> whole = filtered(value, kept); // first, since the fields may reduce the value in place
+      Map<String, @Nullable Object> tree = filtered(fields.copy(value, names), kept);
+      kept.restoreNamedFields(whole, tree);
+      return tree;
+    });
+  }
+
+  private Map<String, @Nullable Object> filtered(@Nullable Object tree, KeptText kept) {
+    return kept.filter(kind.apiVersion(), kind.kind(), fieldsOf(tree), (_, _) -> false, _ -> OMITTED);
   }
 
   /** Returns the mutable fields of an object in a tree; none if it is absent. */

@@ -72,8 +72,8 @@ final class WorkloadFields {
       "shutdownAfterJobFinishes", amount(), "deletionStrategy", object("onSuccess", DELETION_RULE, "deletionRules", list(DELETION_RULE)));
 
   private static final Set<String> CONTAINER_LISTS = Set.of("containers", "initContainers", "ephemeralContainers");
-  private static final Set<String> PRIVATE_IN_CONTAINER =
-      Set.of("envFrom", "workingDir", "volumeMounts", "volumeDevices", "lifecycle", "livenessProbe", "readinessProbe", "startupProbe");
+  private static final Set<String> KEPT_IN_CONTAINER =
+      Set.of("name", "image", "resources", "ports", "restartPolicy", "restartPolicyRules", "hostCgroupNamespace", "securityContext");
   private static final Set<String> KEPT_IN_VOLUME_SOURCE = Set.of("claimName", "medium", "sizeLimit", "reference", "readOnly", "driver");
 
   private WorkloadFields() {}
@@ -88,11 +88,11 @@ final class WorkloadFields {
     };
   }
 
-  /** Removes probes, mounts and the paths of volumes from all pod specs in an object that is otherwise recorded whole. */
+  /** Reduces the containers and volumes of all pod specs, in an object that is otherwise recorded whole, to what scheduling reads. */
   static void removeRuntimeFields(@Nullable Object tree) {
     if (tree instanceof Map<?, ?> object) {
       CONTAINER_LISTS.stream().flatMap(key -> objectsIn(object.get(key)))
-          .forEach(container -> container.keySet().removeIf(PRIVATE_IN_CONTAINER::contains));
+          .forEach(container -> container.keySet().retainAll(KEPT_IN_CONTAINER));
       if (object.containsKey("containers")) {
         objectsIn(object.get("volumes")).flatMap(volume -> objectsIn(volume.values()))
             .forEach(source -> source.keySet().removeIf(key -> !KEPT_IN_VOLUME_SOURCE.contains(key)));

@@ -6,7 +6,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.KindCatalogue;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecordedKindTest {
@@ -32,7 +31,7 @@ class RecordedKindTest {
     Map<String, Object> pod =
         Map.of("metadata", Map.of("annotations", Map.of("berth.io/last-checkpoint", "2026-03-02T09:30:00Z", "a", "b")));
 
-    assertThat(RecordedKind.typed(ResourceKind.PODS, RecordedFields.POD).withAnnotations(Set.of()).fields().copy(pod, Names.PLAIN))
+    assertThat(RecordedKind.typed(ResourceKind.PODS, RecordedFields.POD).withReadAnnotations().fields().copy(pod, Names.PLAIN))
         .asString()
         .contains("annotations={berth.io/last-checkpoint=2026-03-02T09:30:00Z}");
   }

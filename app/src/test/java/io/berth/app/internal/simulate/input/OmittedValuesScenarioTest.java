@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.internal.simulate.Ran;
 import io.berth.app.internal.simulate.WhatIf;
+import io.berth.manifests.Problems;
+import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.workload.OmittedValues;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
@@ -30,9 +32,13 @@ final class OmittedValuesScenarioTest {
     run = new WhatIf(folder);
   }
 
+  private static OmittedValues byDefault() {
+    return new OmittedValues(List.of(), WorkloadRules.read(List.of(), new Problems())::fieldsReadOf);
+  }
+
   private static String withoutSecrets(String list) {
     var format = new KubernetesSerialization();
-    var omitted = new OmittedValues();
+    var omitted = byDefault();
     List<?> items = (List<?>) format.unmarshal(list, Map.class).get("items");
     return format.asJson(
         Map.of("apiVersion", "v1", "kind", "List", "items", items.stream().map(item -> omitted.omitFrom((Map<?, ?>) item)).toList()));
@@ -52,7 +58,7 @@ final class OmittedValuesScenarioTest {
 
   @Test
   void templatesThatDifferOnlyInAValueStayDifferentAndEqualOnesEqual() {
-    var omitted = new OmittedValues();
+    var omitted = byDefault();
     List<Object> specs = List.of("old", "new", "old").stream()
         .<Object>map(value -> omitted.omitFrom(Map.of("apiVersion", "apps/v1", "containers", List.of(Map.of("args", List.of(value))))))
         .toList();
@@ -88,6 +94,27 @@ final class OmittedValuesScenarioTest {
     assertThat(manifests).contains(from);
 
     assertThat(run.apply(withoutSecrets(full), manifests.replace(from, to)).out()).contains("Pods: " + pods + "\n");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      checksum/config: a1   | checksum/config: b2   | true
+      secretName: keys      | secretName: new-keys  | true
+      mountPath: /keys      | mountPath: /etc/keys  | true
+      path: /,              | ''                    | false
+      example.com/note: old | example.com/note: new | false
+      """)
+  void applySeesAChangedNameOrChecksumButNoOmittedAnnotation(String from, String to, boolean rollsOut) {
+    String deployment = """
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}}, template: {
+          metadata: {labels: {app: web}, annotations: {checksum/config: a1, example.com/note: old}},
+          spec: {volumes: [{name: v, secret: {secretName: keys}}], containers: [{name: c, image: web,
+            volumeMounts: [{name: v, mountPath: /keys}], readinessProbe: {httpGet: {path: /, port: http}}}]}}}}""";
+    String cluster = "items:\n- " + WhatIf.node("n1", 2).replace("---\n", "") + "- " + deployment.replace("\n", "");
+
+    assertThat(run.apply(withoutSecrets(cluster), deployment.replace(from, to)).out())
+        .contains(rollsOut ? "Pods: 1 added, 1 removed\n" : "No pod changes.\n");
   }
 
   @Tag("slow")

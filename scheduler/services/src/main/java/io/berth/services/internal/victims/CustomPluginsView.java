@@ -2,11 +2,13 @@ package io.berth.services.internal.victims;
 
 import io.berth.framework.Code;
 import io.berth.framework.Handle;
+import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.KindCatalogue;
 import io.berth.services.internal.room.CustomReleases;
@@ -25,6 +27,11 @@ public final class CustomPluginsView {
   /** Takes the room service of a scheduler. */
   public CustomPluginsView(RoomService room) {
     this.room = (RoomTracker) room;
+  }
+
+  /** Returns whether a plugin of a profile is custom, or carries a user's eviction rules. */
+  public boolean runsOwnCode(Profile.EnabledPlugin plugin) {
+    return room.parts().rejectionKinds().isCustom(plugin.name()) || plugin.factory() instanceof FactoryWithRules;
   }
 
   /** Returns the kinds that the plugins watch, except those of the {@link KindCatalogue}. */

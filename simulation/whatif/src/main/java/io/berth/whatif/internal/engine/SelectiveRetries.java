@@ -10,13 +10,13 @@ import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.PodPhases;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.SchedulingRules;
+import io.berth.services.internal.victims.CustomPluginsView;
 import io.berth.whatif.internal.workload.NodeOperations;
 import io.berth.whatif.internal.workload.PodStates;
 import io.fabric8.kubernetes.api.model.Node;
@@ -113,7 +113,7 @@ final class SelectiveRetries implements SimulationFeature {
   private boolean retriesAsUpstream() {
     SchedulerServices services = SchedulerServices.of(handle());
     boolean hasCustomParts = plugins.stream().filter(plugin -> !plugin.name().equals(LoopGuard.NAME))
-        .anyMatch(plugin -> services.rejectionKinds.isCustom(plugin.name()) || plugin.factory() instanceof FactoryWithRules);
+        .anyMatch(new CustomPluginsView(assembly.scheduler().room())::runsOwnCode);
     return !hasCustomParts && services.rules.get().equals(SchedulingRules.UPSTREAM)
         && handle().featureGates().enabled(FeatureGates.SCHEDULER_POP_FROM_BACKOFF_Q);
   }

@@ -565,6 +565,11 @@ public final class World implements AutoCloseable {
     return scopes;
   }
 
+  /** Returns whether a profile has a plugin or an eviction rule of the user's program. */
+  public boolean runsOwnCode() {
+    return configuration.profiles().stream().flatMap(profile -> profile.plugins().stream()).anyMatch(customPlugins()::runsOwnCode);
+  }
+
   /** Returns what the enabled plugins read beyond the default content of a recording. */
   public PluginInputs pluginInputs() {
     List<WatchScope<?>> scopes = new ArrayList<>(assembly.scheduler().watches());

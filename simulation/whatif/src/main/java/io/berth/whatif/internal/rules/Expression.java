@@ -54,6 +54,15 @@ final class Expression {
     return program;
   }
 
+  /** Returns the syntax tree; it throws as {@link #compile} does. */
+  CelAbstractSyntaxTree syntax() {
+    try {
+      return Environment.CEL.parse(text).getAst();
+    } catch (CelException e) {
+      throw failure(e);
+    }
+  }
+
   /** Returns the value, or throws an {@link IllegalArgumentException} that names the field and the expected type. */
   <T> T evaluate(Map<String, Object> variables, CostBudget budget, Class<T> type, String typeName) {
     try {

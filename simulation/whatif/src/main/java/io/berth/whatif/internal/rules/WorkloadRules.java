@@ -14,11 +14,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ public final class WorkloadRules {
 
   private final Map<String, ResourceKind<?>> kinds = new LinkedHashMap<>();
   private final Map<String, Rule> byKind = new LinkedHashMap<>();
+  private final Map<String, SelectedFields> selectedByKind = new HashMap<>();
 
   private WorkloadRules() {}
 
@@ -95,6 +98,18 @@ public final class WorkloadRules {
 
   @Nullable Rule ruleFor(HasMetadata object) {
     return object instanceof Pod ? null : byKind.get(object.getApiVersion() + " " + object.getKind());
+  }
+
+  /** Returns a test of whether a rule may read a field's text in this kind. It takes the names of the parent and of the field. */
+  public BiPredicate<String, String> fieldsReadOf(String apiVersion, String kind) {
+    Rule own = byKind.get(apiVersion + " " + kind);
+    if (own == null) {
+      return (_, _) -> false;
+    }
+    return selectedByKind.computeIfAbsent(apiVersion + " " + kind, _ -> {
+      Stream<Rule> referring = own.pods().isEmpty() ? byKind.values().stream().filter(Rule::hasReference) : Stream.empty();
+      return new SelectedFields(Stream.concat(Stream.of(own), referring).flatMap(Rule::expressions).toList());
+    })::includes;
   }
 
   boolean isClusterScoped(String kind) {

@@ -8,6 +8,7 @@ import io.berth.manifests.Source;
 import io.berth.manifests.internal.ClearedFields;
 import io.berth.manifests.internal.DocumentTree;
 import io.berth.manifests.internal.PatchReader;
+import io.berth.simulator.internal.KeptText;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes what {@code kubectl apply} makes of a live object, and remembers the last applied manifest of each object. */
 public final class ManifestMerger {
-  static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+  private static final String LAST_APPLIED = KeptText.LAST_APPLIED;
   private static final String TEMPLATE = "spec.template";
   private static final List<String> BUDGET_BOUNDS = List.of("spec.minAvailable", "spec.maxUnavailable");
   private static final Set<String> SET_BY_SERVER = Set.of("uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp");
@@ -56,7 +57,7 @@ public final class ManifestMerger {
     Map<?, ?> given = configuration(manifest.object());
     Map<?, ?> assumed = OmittedValues.takeAsUnchanged(given, live);
     if (!assumed.equals(given)) {
-      String what = "the dump omits environment values and arguments, so they are taken as unchanged, and a rollout may be missed";
+      String what = "the dump omits texts such as environment values, so they are taken as unchanged, and a rollout may be missed";
       problems.guess("omitted values",
           new Problem(manifest.origin(), manifest.subject(), "", what, "use --kubeconfig, or make the dump with --full"));
     }

@@ -1,21 +1,24 @@
 package io.berth.whatif.internal.workload;
 
-import io.berth.simulator.internal.PrivateValues;
+import io.berth.simulator.internal.KeptText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The values that a dump omits because they may be secrets, such as environment values and arguments. Not thread-safe.
+ * The text that a dump omits because it may be secret: all that {@link KeptText} does not keep. Not thread-safe.
  *
- * <p>Each is replaced by a numbered placeholder. Equal values get the same number, and other values another, because controllers compare
+ * <p>Each text becomes a numbered placeholder. Equal values get the same number, and other values another, because controllers compare
  * templates: without that, a Deployment would match an old ReplicaSet that differs only in a variable. A number reveals nothing of its
  * value, whereas a short password could be guessed from a hash.
  */
@@ -25,62 +28,68 @@ public final class OmittedValues {
 
   private static final Pattern PLACEHOLDER = Pattern.compile("<omitted \\d+>");
 
-  private final Map<Object, String> placeholders = new HashMap<>();
+  private final Map<String, String> placeholders = new HashMap<>();
+  private final KeptText kept;
+  private final BiFunction<String, String, BiPredicate<String, String>> readByRules;
 
-  /** Creates the numbering of one dump. */
-  public OmittedValues() {}
+  /**
+   * Creates the numbering of one dump.
+   *
+   * @param keptFields the further fields that the user has named
+   * @param readByRules returns, for an API version and a kind, the test of whether a workload rule reads a field below a parent
+   */
+  public OmittedValues(Collection<String> keptFields, BiFunction<String, String, BiPredicate<String, String>> readByRules) {
+    this.kept = new KeptText(keptFields);
+    this.readByRules = readByRules;
+  }
 
   /** Returns a copy of an object's tree with placeholders, and without the annotation of {@code kubectl apply}. */
-  public Map<Object, @Nullable Object> omitFrom(Map<?, ?> object) {
-    Map<Object, @Nullable Object> copy = PrivateValues.replace(object, value -> omitAll(value, false));
-    if (!"Pod".equals(object.get("kind"))
-        && ThreeWayMerge.asMap(Fields.get(object, "metadata.annotations")).get(ManifestMerger.LAST_APPLIED) instanceof String manifest) {
-      addAppliedFields(copy, manifest);
+  public Map<String, @Nullable Object> omitFrom(Map<?, ?> object) {
+    String apiVersion = String.valueOf(object.get("apiVersion"));
+    String kind = String.valueOf(object.get("kind"));
+    BiPredicate<String, String> isRead = readByRules.apply(apiVersion, kind);
+    Map<String, @Nullable Object> copy = kept.filter(apiVersion, kind, object, isRead, this::placeholder);
+    Map<?, ?> lastApplied = kind.equals("Pod") ? null : lastApplied(object);
+    if (lastApplied != null) {
+      addAppliedFields(copy, kept.filter(apiVersion, kind, lastApplied, isRead, _ -> "<omitted>"));
     }
     return copy;
   }
 
-  /** The elements of a list keep their names, by which they are merged, and their references to Secrets and fields. */
-  private @Nullable Object omitAll(@Nullable Object value, boolean isElement) {
-    if (value instanceof List<?> list) {
-      return list.stream().map(element -> omitAll(element, true)).toList();
-    } else if (value instanceof Map<?, ?> map) {
-      return PrivateValues.copyOf(map,
-          (key, inner) -> isElement && (key.equals("name") || key.equals("valueFrom")) ? inner : omitAll(inner, false));
+  private String placeholder(String text) {
+    return placeholders.computeIfAbsent(text, _ -> "<omitted " + (placeholders.size() + 1) + ">");
+  }
+
+  private static @Nullable Map<?, ?> lastApplied(Map<?, ?> object) {
+    try {
+      return ThreeWayMerge.asMap(Fields.get(object, "metadata.annotations")).get(KeptText.LAST_APPLIED) instanceof String manifest
+          ? JsonMapper.shared().readValue(manifest, Map.class)
+          : null;
+    } catch (JacksonException unreadable) {
+      return null; // the object then counts as never applied
     }
-    return isValue(value) ? placeholders.computeIfAbsent(value, _ -> "<omitted " + (placeholders.size() + 1) + ">") : value;
   }
 
   /** Without the fields of the last manifest, an applied manifest could not remove one. */
-  private static void addAppliedFields(Map<Object, @Nullable Object> object, String manifest) {
-    JsonMapper json = JsonMapper.shared();
-    try {
-      String fields = json.writeValueAsString(fieldsOf(json.readValue(manifest, Object.class), false));
-      if (Fields.get(object, "metadata.annotations") instanceof Map<?, ?> annotations) {
-        var more = new LinkedHashMap<Object, @Nullable Object>(annotations);
-        more.put(APPLIED_FIELDS, fields);
-        object.put("metadata",
-            PrivateValues.copyOf(ThreeWayMerge.asMap(object.get("metadata")),
-                (field, value) -> field.equals("annotations") ? more : value));
-      }
-    } catch (JacksonException unreadable) {
-      // the object then counts as never applied
-    }
+  private static void addAppliedFields(Map<String, @Nullable Object> object, Map<?, ?> manifest) {
+    var annotations = new LinkedHashMap<Object, @Nullable Object>(ThreeWayMerge.asMap(Fields.get(object, "metadata.annotations")));
+    annotations.put(APPLIED_FIELDS, JsonMapper.shared().writeValueAsString(fieldsOf(manifest, false)));
+    object.put("metadata",
+        copyOf(ThreeWayMerge.asMap(object.get("metadata")), (field, value) -> field.equals("annotations") ? annotations : value));
   }
 
   private static @Nullable Object fieldsOf(@Nullable Object tree, boolean isElement) {
     if (tree instanceof List<?> list) {
       return list.stream().map(element -> fieldsOf(element, true)).toList();
     } else if (tree instanceof Map<?, ?> map) {
-      return PrivateValues.copyOf(map,
-          (key, value) -> isElement && ThreeWayMerge.isMergeKey(key) && isValue(value) ? value : fieldsOf(value, false));
+      return copyOf(map, (key, value) -> isElement && ThreeWayMerge.isMergeKey(key) && isValue(value) ? value : fieldsOf(value, false));
     }
     return tree == null ? null : 0;
   }
 
   /** Returns a manifest's tree with the live object's placeholder wherever the manifest has a value in its position. */
   static Map<Object, @Nullable Object> takeAsUnchanged(Map<?, ?> manifest, Map<?, ?> live) {
-    return PrivateValues.copyOf(manifest, (field, value) -> unchanged(value, live.get(field)));
+    return copyOf(manifest, (field, value) -> unchanged(value, live.get(field)));
   }
 
   private static @Nullable Object unchanged(@Nullable Object given, @Nullable Object live) {
@@ -103,6 +112,12 @@ public final class OmittedValues {
       }
     }
     return null;
+  }
+
+  private static Map<Object, @Nullable Object> copyOf(Map<?, ?> map, BiFunction<String, @Nullable Object, @Nullable Object> change) {
+    Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
+    map.forEach((key, value) -> copy.put(key, change.apply(String.valueOf(key), value)));
+    return copy;
   }
 
   private static boolean isValue(@Nullable Object value) {
