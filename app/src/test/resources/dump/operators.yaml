@@ -141,3 +141,15 @@ items:
     settings: {pool.gpu.size: "2", licence: hush}
     farm: {quality: high, pools: {gpu: {picture: "render:1", cores: 300m}}}
   status: {stage: Running, message: hush}
+- apiVersion: example.com/v1
+  kind: Crawler
+  metadata: {name: crawl}
+  spec: {tags: {site: news}, placement: {disk: ssd}, size: {cpu: 700m}, login: {password: hush}}
+- apiVersion: resource.k8s.io/v1
+  kind: ResourceClaimTemplate
+  metadata: {name: nic}
+  spec:
+    spec:
+      devices:
+        requests: [{name: nic, exactly: {deviceClassName: nic}}]
+        config: [{opaque: {driver: nic.example.com, parameters: {users: [{name: hush, key: hush}]}}}]

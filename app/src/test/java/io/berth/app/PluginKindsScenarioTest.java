@@ -144,7 +144,7 @@ final class PluginKindsScenarioTest {
   @MethodSource("changes")
   void objectsComeFromManifestsScriptsAndRecordings(PluginRegistry plugins, String manifests, String step) {
     files.with("more.yaml", manifests).with("script.yaml", "- {at: 30s, " + step + "}");
-    for (String line : List.of("record cluster.yaml more.yaml --script script.yaml --keep data --out run.berth",
+    for (String line : List.of("record cluster.yaml more.yaml --script script.yaml --keep .data --out run.berth",
         "simulate --replay run.berth")) {
       assertThat(files.run(Berth.command(plugins), line + " --timeline").clean())
           .containsPattern(" 0s +default/web .*2 frozen")
@@ -218,7 +218,7 @@ final class PluginKindsScenarioTest {
         - {at: 2s, patch: configmap/ops/freeze, with: {metadata: {labels: {a: c}}}}
         - {at: 3s, delete: configmap/ops/freeze}
         """);
-    files.run(Berth.command(plugins), "record cluster.yaml more.yaml --script script.yaml --keep data --out run.berth").clean();
+    files.run(Berth.command(plugins), "record cluster.yaml more.yaml --script script.yaml --keep .data --out run.berth").clean();
     assertThat(Pattern.compile("(\\w+)\":\"configmaps").matcher(recorded()).results().map(found -> found.group(1)))
         .containsExactly("initial", "update", "update", "delete");
   }

@@ -12,7 +12,7 @@ public final class KeepOption {
   @Option(
       names = "--keep",
       paramLabel = "FIELD",
-      description = "Keep the text of this field too, such as data, containers.args or the key of an annotation; may be repeated.")
+      description = "Keep the text of this field too, such as .data, containers.args or the key of an annotation; may be repeated.")
   private List<String> fields = new ArrayList<>();
 
   /** Creates the option, whose values are set by parsing. */

@@ -2,6 +2,7 @@ package io.berth.simulator.internal;
 
 import static io.berth.simulator.internal.Shape.ALL;
 import static io.berth.simulator.internal.Shape.NOTHING;
+import static io.berth.simulator.internal.Shape.OPAQUE;
 import static io.berth.simulator.internal.Shape.TEXT;
 import static io.berth.simulator.internal.Shape.computed;
 import static io.berth.simulator.internal.Shape.matching;
@@ -97,8 +98,8 @@ final class KeptFields {
       .with(HANDLER, "livenessProbe", "readinessProbe", "startupProbe")
       .with(texts("stopSignal").with(HANDLER, "postStart", "preStop"), "lifecycle")
       .with(SECURITY_CONTEXT, "securityContext");
-  private static final Shape POD_SPEC = NOTHING
-      .with(NAME, "nodeName", "schedulerName", "priorityClassName", "runtimeClassName", "serviceAccountName", "serviceAccount", "hostname",
+  private static final Shape POD_SPEC = texts("schedulerName")
+      .with(NAME, "nodeName", "priorityClassName", "runtimeClassName", "serviceAccountName", "serviceAccount", "hostname",
           "subdomain", "preemptionPolicy", "restartPolicy", "dnsPolicy", "podNetwork")
       .with(ALL, "affinity", "tolerations", "topologySpreadConstraints", "schedulingGroup", "resourceClaims", "readinessGates")
       .with(TEXT_MAP, "nodeSelector", "overhead")
@@ -133,13 +134,14 @@ final class KeptFields {
       texts("schedule", "timeZone", "concurrencyPolicy").with(OBJECT.with(WORKLOAD_SPEC, "spec"), "jobTemplate");
 
   // Devices. The parameters of a configuration are only for the driver.
-  private static final Shape CONFIGURATION = texts("requests", "source").with(texts("driver"), "opaque");
+  private static final Shape FOR_DRIVER = texts("driver").with(OPAQUE, "parameters");
+  private static final Shape CONFIGURATION = texts("requests", "source").with(FOR_DRIVER, "opaque");
   private static final Shape DEVICES = NOTHING.with(ALL, "requests", "constraints", "results").with(CONFIGURATION, "config");
   private static final Shape CLAIM_SPEC = NOTHING.with(DEVICES, "devices");
   private static final Shape CLAIM_STATUS = NOTHING
       .with(CLAIM_SPEC.with(ALL, "nodeSelector"), "allocation")
       .with(ALL, "reservedFor")
-      .with(texts("driver", "pool", "device", "shareID").with(CONDITION, "conditions"), "devices");
+      .with(texts("driver", "pool", "device", "shareID").with(CONDITION, "conditions").with(OPAQUE, "data"), "devices");
   private static final Shape DEVICE_CLASS_SPEC =
       texts("extendedResourceName").with(ALL, "selectors", "extendedResourceRequest").with(CONFIGURATION, "config");
 
@@ -168,6 +170,7 @@ final class KeptFields {
       .with(TEXT, "maxSurge", "maxUnavailable")
       .with(texts("type").orElse((name, _) -> inCustomKind(name)), "strategy", "updateStrategy")
       .with(ALL, "deletionStrategy")
+      .with(FOR_DRIVER, "opaque")
       .orElse((name, _) -> inCustomKind(name));
 
   private KeptFields() {}

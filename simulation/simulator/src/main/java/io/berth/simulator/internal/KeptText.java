@@ -39,7 +39,8 @@ public final class KeptText {
   /**
    * Creates a filter that also keeps all text in these fields.
    *
-   * @param named the ends of paths, such as {@code data}, {@code containers.args} or the key of an annotation
+   * @param named the ends of paths, such as {@code containers.args} or the key of an annotation. A leading dot, as in {@code .data},
+   *     stands for the object's root
    */
   public KeptText(Collection<String> named) {
     this.named = List.copyOf(named);
@@ -113,7 +114,7 @@ public final class KeptText {
       Map<String, @Nullable Object> copy = new LinkedHashMap<>();
       object.forEach((key, value) -> {
         var path = new Path(parent, key.toString());
-        if (isElement && path.key.equals("name") && value instanceof String) {
+        if (isElement && shape.keepsName() && path.key.equals("name") && value instanceof String) {
           copy.put(path.key, value);
         } else if (!path.key.equals(LAST_APPLIED)) {
           copy.put(path.key, copy(value, isNamed(path) ? Shape.ALL : shape.field(path.key, object), path, false));

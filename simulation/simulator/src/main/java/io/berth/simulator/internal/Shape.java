@@ -11,6 +11,9 @@ final class Shape {
   /** Keeps nothing. */
   static final Shape NOTHING = new Shape(_ -> false, (_, _) -> Shape.NOTHING);
 
+  /** Keeps nothing, not even the names of a list's elements. It is for free JSON, in which a name may be anything. */
+  static final Shape OPAQUE = new Shape(_ -> false, (_, _) -> Shape.OPAQUE);
+
   /** Keeps a text, but nothing of an object in its place. */
   static final Shape TEXT = new Shape(_ -> true, (_, _) -> NOTHING);
 
@@ -62,6 +65,11 @@ final class Shape {
 
   boolean keeps(String text) {
     return kept.test(text);
+  }
+
+  /** Returns whether an element of a list keeps its name. */
+  boolean keepsName() {
+    return !equals(OPAQUE);
   }
 
   /** Returns the shape of a field of the given object. */

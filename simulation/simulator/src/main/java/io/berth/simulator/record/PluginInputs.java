@@ -60,7 +60,7 @@ public final class PluginInputs {
   /**
    * Returns a copy with which these fields of any kind are recorded with their text.
    *
-   * @param names the ends of paths, such as {@code data} or {@code containers.args}
+   * @param names the ends of paths, such as {@code containers.args}. A leading dot, as in {@code .data}, stands for the object's root
    */
   public PluginInputs withFields(Collection<String> names) {
     return new PluginInputs(scopes, annotations, Set.copyOf(names));

@@ -49,6 +49,22 @@ class RecordedTextTest {
   }
 
   @Test
+  void aLeadingDotMatchesOnlyAtTheRoot() {
+    String claim = """
+        {"data": {"key": "loud"},
+         "spec": {"devices": {"config": [{"opaque": {"driver": "nic", "parameters": {"data": "hush"}}}]}},
+         "status": {"devices": [{"driver": "nic", "data": {"users": [{"name": "hush"}]}}]}}""";
+
+    assertThat(recorded("ResourceClaim", claim, ".data")).contains("loud").doesNotContain("hush");
+    assertThat(recorded("ResourceClaim", claim, "data")).contains("loud", "data=hush", "name=hush");
+  }
+
+  @Test
+  void aSchedulerNameMayHaveASlash() {
+    assertThat(recorded("Pod", "{\"spec\": {\"schedulerName\": \"acme.io/gpu\"}}")).contains("schedulerName=acme.io/gpu");
+  }
+
+  @Test
   void aNameMatchesOnlyWholeKeys() {
     String pod = "{\"metadata\": {\"annotations\": {\"example.com/db.password\": \"hush\"}}}";
 

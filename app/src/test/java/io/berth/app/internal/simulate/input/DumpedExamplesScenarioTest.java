@@ -114,15 +114,21 @@ final class DumpedExamplesScenarioTest {
 
     Ran ran = sameAnswer(OPERATORS, "simulate --workload-rules " + OWN_RULES + " --scheduler-name default-scheduler,volcano -o json");
 
-    assertThat(ran.out()).contains("etl-executor", "render-gpu");
+    assertThat(ran.out()).contains("etl-executor", "render-gpu", "crawl");
     assertThat(objects).asString().contains("hush");
     assertThat(dumped(objects)).asString().doesNotContain("hush");
+  }
+
+  @Test
+  void mapsThatARuleCopiesWholeKeepTheirEntries() throws IOException {
+    assertThat(dumped(objectsIn(OPERATORS))).asString().contains("tags={site=news}", "placement={disk=ssd}", "size={cpu=700m}");
   }
 
   @Test
   void applyingTheWholeObjectsToTheirDumpChangesNoPod() throws IOException {
     Ran ran = ask(dumped(objectsIn(OPERATORS)), "simulate --workload-rules " + OWN_RULES + " --apply " + OPERATORS);
 
-    assertThat(ran.out()).as(ran.err()).contains("No pod changes.\n", "taken as unchanged");
+    assertThat(ran.out()).as(ran.err()).contains("No pod changes.\n", "taken as unchanged")
+        .doesNotContainPattern("(refused|configured): .*ResourceClaimTemplate");
   }
 }

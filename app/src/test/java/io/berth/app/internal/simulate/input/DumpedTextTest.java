@@ -157,6 +157,14 @@ final class DumpedTextTest {
   }
 
   @Test
+  void aListInTheDataOfADriverKeepsNoNames() {
+    Map<String, Object> status = Map.of("devices", List.of(Map.of("data", Map.of("users", List.of(Map.of("name", "hush"))))));
+
+    assertThat(omitted.omitFrom(Map.of("apiVersion", "resource.k8s.io/v1", "kind", "ResourceClaim", "status", status))).asString()
+        .contains("name=<omitted 1>");
+  }
+
+  @Test
   void theFieldsOfTheLastManifestHaveNoOmittedTextAsMergeKeys() {
     String manifest = "{\"spec\": {\"config\": [{\"opaque\": {\"parameters\": {\"peers\": [{\"ip\": \"hush\"}]}}}]}}";
     Map<String, Object> metadata = Map.of("annotations", Map.of("kubectl.kubernetes.io/last-applied-configuration", manifest));

@@ -108,7 +108,7 @@ public final class WorkloadRules {
     }
     return selectedByKind.computeIfAbsent(apiVersion + " " + kind, _ -> {
       Stream<Rule> referring = own.pods().isEmpty() ? byKind.values().stream().filter(Rule::hasReference) : Stream.empty();
-      return new SelectedFields(Stream.concat(Stream.of(own), referring).flatMap(Rule::expressions).toList());
+      return new SelectedFields(Stream.concat(Stream.of(own), referring).toList());
     })::includes;
   }
 

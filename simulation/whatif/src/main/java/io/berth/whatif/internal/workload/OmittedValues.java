@@ -101,13 +101,18 @@ public final class OmittedValues {
       list.forEach(element -> result.add(unchanged(element, removeNamesake(unmatched, element))));
       return result;
     }
-    return isValue(given) && live instanceof String text && PLACEHOLDER.matcher(text).matches() ? live : given;
+    return isValue(given) && isPlaceholder(live) ? live : given;
   }
 
-  /** Elements without a name, such as arguments, are matched in their order. */
+  private static boolean isPlaceholder(@Nullable Object value) {
+    return value instanceof String text && PLACEHOLDER.matcher(text).matches();
+  }
+
+  /** Elements without a name, such as arguments, or with an omitted one, are matched in their order. */
   private static @Nullable Object removeNamesake(List<@Nullable Object> elements, @Nullable Object wanted) {
     for (int i = 0; i < elements.size(); i++) {
-      if (Objects.equals(ThreeWayMerge.asMap(elements.get(i)).get("name"), ThreeWayMerge.asMap(wanted).get("name"))) {
+      Object name = ThreeWayMerge.asMap(elements.get(i)).get("name");
+      if (isPlaceholder(name) || Objects.equals(name, ThreeWayMerge.asMap(wanted).get("name"))) {
         return elements.remove(i);
       }
     }
