@@ -9,6 +9,7 @@ import io.berth.manifests.Problems;
 import io.berth.manifests.Source;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.whatif.internal.engine.ClusterReasons;
+import io.berth.whatif.internal.engine.Pace;
 import io.berth.whatif.internal.engine.Plan;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -176,26 +178,33 @@ public final class Session {
   }
 
   private Optional<Report> play(SimulationInput input, Script script, @Nullable JobLogRun log, @Nullable Duration until, World world) {
-    world.delayClaimRelease(setup.claimReleaseDelay);
+    prepare(world, until);
     setup.listener.begins(world);
     if (log != null) {
       setup.listener.alsoExplain(log::isExplained);
     }
-    if (until == null) {
-      world.awaitTimedRefusals();
-      world.awaitGangEvictions();
-      world.awaitHolds();
-    } else {
+    if (until != null) {
       script.warnOfStepsAfter(until, problems);
     }
     var plan = new Plan(script, log, until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);
-    Report report = Simulation.run(input, world, wishes, setup.progress, problems);
+    Supplier<World> furtherWorlds = () -> prepare(World.of(world.configuration(), Pace.FLAT_OUT, setup.seed).withClockFor(input), until);
+    Report report = Simulation.run(input, world, furtherWorlds, wishes, setup.progress, problems);
     if (report != null) { // only the report knows that a name stands for a replacement
       Set<String> explained = report.explanations().stream().map(each -> each.explanation().pod().uid()).collect(Collectors.toSet());
       setup.listener.alsoExplain(pod -> explained.contains(pod.getMetadata().getUid()));
     }
     return Optional.ofNullable(report);
+  }
+
+  private World prepare(World world, @Nullable Duration until) {
+    world.delayClaimRelease(setup.claimReleaseDelay);
+    if (until == null) {
+      world.awaitTimedRefusals();
+      world.awaitGangEvictions();
+      world.awaitHolds();
+    }
+    return world;
   }
 
   /** Answers a capacity question. */

@@ -307,6 +307,17 @@ class GpuServicesScenarioTest {
     assertThat(story.withArg("Backfill", "replicaHold: 1h").simulate(folder)).contains("- pending pods may start later");
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"1, n1, serving, true", "16, n1, serving, false", "1, n9, serving, false", "1, n2, other, false"})
+  void aLongHoldIsAGuessOnlyIfItsEndStartsAPod(int gpus, String node, String queue, boolean isGuess) throws IOException {
+    GpuStory story = oneNode(false, 4, -1).node(1, "").node(1, "").queue("other", 2).withArg("Backfill", "replicaHold: 1h")
+        .at("0s", llm(Style.STATEFUL).pods(1), notebook("first", "other", 1).on("n2")).at("1m", notebook("book", queue, gpus).on(node))
+        .step("20m", "drain: n0");
+
+    assertThat(story.simulate(folder).contains("pending pods may start later")).isEqualTo(isGuess);
+  }
+
   private static Work ofSize(int gpus, int pods, int graceSeconds) {
     return deployment("llm", "serving", gpus).pods(pods).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
   }

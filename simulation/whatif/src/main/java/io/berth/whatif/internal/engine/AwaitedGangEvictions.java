@@ -49,6 +49,11 @@ final class AwaitedGangEvictions implements SimulationFeature {
     return enabled && gangs != null ? gangs.nextEviction() : Optional.empty();
   }
 
+  /** Returns whether a broken gang is to be evicted, also in a run that does not wait for that. */
+  boolean isAnyPlanned() {
+    return gangs != null && gangs.nextEviction().isPresent();
+  }
+
   /** The wait counts from the last change, because an eviction can be postponed again and again. */
   @Override
   public boolean isAwaited() {

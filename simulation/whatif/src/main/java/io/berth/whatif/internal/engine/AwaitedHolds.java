@@ -30,6 +30,10 @@ final class AwaitedHolds implements SimulationFeature {
     enabled = true;
   }
 
+  void disable() {
+    enabled = false;
+  }
+
   @Override
   public Profile adapt(Profile profile) {
     return PluginHooks.beforeCreation(profile, Set.of(QueueCapacity.NAME, Backfill.NAME),
@@ -41,7 +45,7 @@ final class AwaitedHolds implements SimulationFeature {
     return mayKeepPodsOut() && assembly.time().now().isBefore(loops.lastChangeAt().plus(AwaitedRefusals.LONGEST_WAIT));
   }
 
-  /** Warns of a hold that has outlasted the run. */
+  /** Warns of a hold that has outlasted the run. {@link Reruns} disables this feature if the end of the hold would start no pod. */
   void warn(Problems problems) {
     if (mayKeepPodsOut()) {
       String what = "pending pods may start later, when the room of a lost member, a replica or a starting gang is given up";
@@ -49,7 +53,7 @@ final class AwaitedHolds implements SimulationFeature {
     }
   }
 
-  private boolean mayKeepPodsOut() {
+  boolean mayKeepPodsOut() {
     return enabled && timers != null && !loops.isActive() && arePodsPending() && timers.hasExpiringHolds();
   }
 

@@ -97,6 +97,10 @@ final class AwaitedRefusals implements SimulationFeature {
     return !loops.isActive() && (endsSoon || (enabled && pendingTimers != null && pendingTimers.lastBeyond(now)));
   }
 
+  boolean isAnyInForce() {
+    return first() != null;
+  }
+
   /** Warns of the first refusal that the run has not waited for. */
   void warn(Problems problems) {
     Timed first = first();

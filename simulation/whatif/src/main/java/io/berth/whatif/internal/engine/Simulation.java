@@ -39,8 +39,10 @@ import io.berth.whatif.result.PodChange;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,6 +61,9 @@ import org.jspecify.annotations.Nullable;
 public final class Simulation {
   /** Pending pods are retried every few minutes, so a run would cost as much as its end is far. No wait of a real cluster is longer. */
   private static final Duration LONGEST_PAUSE = Duration.ofDays(365);
+
+  /** The scheduler has long timers that a settled cluster does not show, such as a turn's deadline. A shorter run rarely meets one. */
+  private static final Duration SHORT_RUN = Duration.ofMinutes(5);
 
   private static final String DEVICE_API = "resource.k8s.io/";
 
@@ -81,8 +86,12 @@ public final class Simulation {
 
   private @Nullable Map<Replica, Pod> baseline;
   private @Nullable ChosenAlternatives alternativesOfBaseline;
-  /** The workloads that were incomplete before the input's changes. */
-  private Set<String> incompleteBefore = Set.of();
+  /** The workloads that are incomplete without the input's changes. */
+  private final Set<String> incompleteAnyway = new HashSet<>();
+  /** The differences that also occur without the input's changes. */
+  private Set<PodChange> changedAnyway = Set.of();
+  /** The time from which pods may have changed for other reasons than the input's changes. */
+  private Instant firstOtherCause = Instant.MAX;
   private boolean hookStalled;
   private Runnable afterSettling = () -> {};
 
@@ -110,15 +119,22 @@ public final class Simulation {
    */
   public record Wishes(List<String> explain, boolean ignoreVolumes, Plan plan, boolean allRejections) {}
 
-  /** Runs it; {@code null} when the input turns out to be unusable, which is told. */
+  /**
+   * Runs it; {@code null} when the input turns out to be unusable, which is told.
+   *
+   * @param furtherWorlds creates empty worlds like the first, for {@link Reruns}
+   */
   public static @Nullable Report run(
-      SimulationInput input, World world, Wishes wishes, Progress progress, Problems problems) {
+      SimulationInput input, World world, Supplier<World> furtherWorlds, Wishes wishes, Progress progress, Problems problems) {
     Simulation simulation = load(input, world, progress, problems);
     if (simulation == null) {
       return null;
     }
     if (!simulation.play(wishes.plan)) {
       return null;
+    }
+    if (!problems.hasErrors()) {
+      new Reruns(input, wishes.plan, furtherWorlds, progress).correct(simulation);
     }
     Report report = simulation.report(wishes);
     return problems.hasErrors() ? null : report;
@@ -131,12 +147,11 @@ public final class Simulation {
   }
 
   /** Starts the scheduler, applies the input's changes, and follows the plan to its end. Returns false if it is refused. */
-  private boolean play(Plan plan) {
+  boolean play(Plan plan) {
     if (plan.until() == null && !endsByItself(plan)) {
       return false;
     }
-    ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
-    player.resizeThrough(world.resizes());
+    ScriptPlayer player = player();
     start(plan, () -> {});
     JobSource log = plan.log();
     if (log != null) {
@@ -146,6 +161,21 @@ public final class Simulation {
     plan.run(world, player, Collections.emptyIterator(), this::showProgress);
     world.jobs().finish(plan.isTimed(), job -> true, null);
     return true;
+  }
+
+  /** As {@link #play}, but applies no changes, and ends at this time. */
+  void playWithoutChanges(Plan plan, Instant end) {
+    ScriptPlayer player = player();
+    startUpToChanges(plan, () -> {});
+    world.skipPausesAfter(LONGEST_PAUSE);
+    new Plan(plan.script(), null, Duration.between(plane.now(), end), plan.steps())
+        .run(world, player, Collections.emptyIterator(), this::showProgress);
+  }
+
+  private ScriptPlayer player() {
+    ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
+    player.resizeThrough(world.resizes());
+    return player;
   }
 
   private boolean endsByItself(Plan plan) {
@@ -183,6 +213,14 @@ public final class Simulation {
   }
 
   private void start(Plan plan, Runnable first) {
+    startUpToChanges(plan, first);
+    if (!input.changes().isEmpty()) {
+      plan.steps().accept("apply " + TableReport.names(input.changes().stream().map(Manifest::subject).toList()));
+      applyChanges(plan.isTimed());
+    }
+  }
+
+  private void startUpToChanges(Plan plan, Runnable first) {
     Stream.of(input.manifests(), plan.script().brings()).forEach(this::runDevicesFor);
     Stream.of(input.changes(), plan.script().brings()).flatMap(List::stream)
         .filter(manifest -> Workloads.isWorkload(manifest.object()) || manifest.object() instanceof SpecObject.KaiTopology)
@@ -198,11 +236,45 @@ public final class Simulation {
         settle();
       }
       mark();
-      incompleteBefore = plane.shortfalls().stream().filter(shortfall -> !input.leftOut().contains(shortfall))
-          .map(Shortfall::workload).collect(Collectors.toSet());
-      plan.steps().accept("apply " + TableReport.names(input.changes().stream().map(Manifest::subject).toList()));
-      applyChanges(plan.isTimed());
+      incompleteAnyway.addAll(incompleteWorkloads());
+      firstOtherCause = nextOtherCause(plan);
     }
+  }
+
+  /** Returns the earliest time at which a pod may change if nothing is applied now. */
+  private Instant nextOtherCause(Plan plan) {
+    boolean arePodsPending = plane.history().pending().findAny().isPresent();
+    if (!plan.script().steps().isEmpty() || (plan.isTimed() && arePodsPending) || !world.isAtRest()) {
+      return plane.now();
+    }
+    Instant ofPendingPods = arePodsPending ? plane.now().plus(SHORT_RUN) : Instant.MAX;
+    return Collections.min(List.of(ofPendingPods, plane.nextPodEnd().orElse(Instant.MAX), plane.nextJobDeadline()));
+  }
+
+  /** Returns the workloads that lack pods, except those that the input's reader has left out. */
+  Set<String> incompleteWorkloads() {
+    return plane.shortfalls().stream().filter(shortfall -> !input.leftOut().contains(shortfall))
+        .map(Shortfall::workload).collect(Collectors.toSet());
+  }
+
+  /** Returns whether a workload that was not applied has changed, at a time when the cluster might have changed by itself. */
+  boolean mayListOtherCauses() {
+    return !firstOtherCause.isAfter(plane.now()) && (!changesOfBystanders().isEmpty()
+        || incompleteWorkloads().stream().anyMatch(workload -> !incompleteAnyway.contains(workload) && !applied.containsKey(workload)));
+  }
+
+  Bystanders bystanders() {
+    return new Bystanders(changesOfBystanders(), pending(), world);
+  }
+
+  private Map<Replica, PodChange> changesOfBystanders() {
+    return Differences.ofBystanders(markedState(), applied, plane);
+  }
+
+  /** Keeps these changes out of the {@link #differences}. Neither they nor these incomplete workloads count against the manifests. */
+  void excuse(Set<PodChange> changes, Set<String> incomplete) {
+    changedAnyway = changes;
+    incompleteAnyway.addAll(incomplete);
   }
 
   /** In a timed run the clock belongs to the script, so a hook only gets its node before the next stage, and ends later. */
@@ -335,7 +407,7 @@ public final class Simulation {
     return !hookStalled && pendingForChanges().isEmpty()
         && differences().entries().stream().noneMatch(change -> losses.contains(change.kind()))
         && plane.shortfalls().stream().map(Shortfall::workload)
-            .allMatch(workload -> incompleteBefore.contains(workload) && !applied.containsKey(workload));
+            .allMatch(workload -> incompleteAnyway.contains(workload) && !applied.containsKey(workload));
   }
 
   /** Returns the pending pods of the applied workloads. */
@@ -344,7 +416,11 @@ public final class Simulation {
   }
 
   public Differences differences() {
-    return Differences.since(Objects.requireNonNull(baseline, "no state was marked"), applied, writtenSubjects, plane);
+    return Differences.since(markedState(), applied, writtenSubjects, plane).without(changedAnyway);
+  }
+
+  private Map<Replica, Pod> markedState() {
+    return Objects.requireNonNull(baseline, "no state was marked");
   }
 
   /** Describes the present state. A name in the wishes that matches no pod is reported as an error. */

@@ -480,6 +480,27 @@ public final class World implements AutoCloseable {
     holds.enable();
   }
 
+  /** Returns whether pods are pending while a hold is in force that {@link #settle} would wait for, if it were shorter. */
+  boolean mayHoldsKeepPodsOut() {
+    return holds.mayKeepPodsOut();
+  }
+
+  /** Drops the warning about the present holds, whose end is known to start no pod. */
+  void dismissHolds() {
+    holds.disable();
+  }
+
+  /** Returns whether no loop, controller or known timer of the scheduler is going to change a pod. Run times and deadlines still may. */
+  boolean isAtRest() {
+    boolean hasTimedWaits = refusals.isAnyInForce() || gangEvictions.isAnyPlanned() || holds.mayKeepPodsOut();
+    return !loops.isActive() && !hasTimedWaits && assembly.features().stream().noneMatch(SimulationFeature::isAwaited);
+  }
+
+  /** Returns the time within which every pod that backs off is tried. */
+  Duration patience() {
+    return patience;
+  }
+
   /** Keeps the scheduler from evicting any broken gang. */
   public void spareBrokenGangs() {
     gangEvictions.spareAll();

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -42,9 +43,7 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
 
   public static Differences since(
       Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, Map<String, String> writtenSubjects, ControlPlane plane) {
-    Predicate<Pod> isApplied =
-        pod -> !HelmHooks.isHook(Workloads.root(pod, plane.cluster()))
-            && plane.owners(pod).anyMatch(owner -> applied.getOrDefault(owner, Applier.Result.UNCHANGED) != Applier.Result.UNCHANGED);
+    Predicate<Pod> isApplied = pod -> !HelmHooks.isHook(Workloads.root(pod, plane.cluster())) && hasChangedOwner(pod, applied, plane);
     List<PodChange> entries =
         plane.history().all().stream()
             .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), replica, isApplied)))
@@ -53,6 +52,27 @@ public record Differences(Map<String, Applier.Result> objects, Map<String, Appli
     Map<String, Applier.Result> written = new LinkedHashMap<>();
     applied.forEach((subject, result) -> written.merge(writtenSubjects.getOrDefault(subject, subject), result, Differences::combined));
     return new Differences(new LinkedHashMap<>(applied), written, entries);
+  }
+
+  /** Returns the changes of the replicas whose workloads the manifests have left as they were. */
+  public static Map<Replica, PodChange> ofBystanders(Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, ControlPlane plane) {
+    Map<Replica, PodChange> changes = new LinkedHashMap<>();
+    for (Replica replica : plane.history().all()) {
+      PodChange change = entry(baseline.get(replica), replica, _ -> false);
+      if (change != null && !hasChangedOwner(replica.pod(), applied, plane)) {
+        changes.put(replica, change);
+      }
+    }
+    return changes;
+  }
+
+  /** Returns a copy without these entries. */
+  public Differences without(Set<PodChange> dropped) {
+    return new Differences(objects, written, entries.stream().filter(entry -> !dropped.contains(entry)).toList());
+  }
+
+  private static boolean hasChangedOwner(Pod pod, Map<String, Applier.Result> applied, ControlPlane plane) {
+    return plane.owners(pod).anyMatch(owner -> applied.getOrDefault(owner, Applier.Result.UNCHANGED) != Applier.Result.UNCHANGED);
   }
 
   private static Applier.Result combined(Applier.Result one, Applier.Result other) {

@@ -11,6 +11,7 @@ import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.VolumeKinds;
+import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.Controller;
 import io.berth.simulator.DisruptionController;
@@ -305,6 +306,12 @@ public final class ControlPlane {
   /** Returns when the next pod reaches its run time or its deadline. */
   public Optional<Instant> nextPodEnd() {
     return kubelets.ends().next();
+  }
+
+  /** Returns when the next Job that goes on reaches its deadline, or {@link Instant#MAX}. */
+  public Instant nextJobDeadline() {
+    return cluster.list(ResourceKind.of(Job.class)).stream().map(JobState::of).filter(JobState::goesOn).map(JobState::deadline)
+        .min(Instant::compareTo).orElse(Instant.MAX);
   }
 
   /** Stops the controllers for a while. */

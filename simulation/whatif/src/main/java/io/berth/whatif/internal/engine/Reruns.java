@@ -1,0 +1,90 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.manifests.Problems;
+import io.berth.whatif.internal.input.Progress;
+import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.workload.PodHistory.Replica;
+import io.berth.whatif.internal.workload.PodStates;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Plays the input of a finished run again, for two questions that the run cannot answer. What would have happened without the applied
+ * manifests? Would a pending pod start once the holds have ended? A simulation is deterministic, so the second run equals the first until
+ * the two part. It costs as much as the first, so it is made only if its answer can change the report. A job log is not played again.
+ */
+final class Reruns {
+  /** The time for which a hold is followed beyond the run. If it lasts longer, the guess stays. */
+  private static final Duration LONGEST_LOOK_AHEAD = Duration.ofDays(1);
+  private static final Duration LOOK_AHEAD_STEP = Duration.ofMinutes(5);
+
+  private final SimulationInput input;
+  private final Plan plan;
+  private final Supplier<World> worlds;
+  private final Progress progress;
+
+  /** Prepares reruns in empty worlds that are set up like that of the first run. */
+  Reruns(SimulationInput input, Plan plan, Supplier<World> worlds, Progress progress) {
+    this.input = input;
+    this.plan = new Plan(plan.script(), plan.log(), plan.until(), _ -> {});
+    this.worlds = worlds;
+    this.progress = progress;
+  }
+
+  /** Takes from the run's report the changes that the manifests have not caused, and a guess that would not come true. */
+  void correct(Simulation run) {
+    if (plan.log() != null) {
+      return;
+    }
+    if (run.mayListOtherCauses()) {
+      rerun(control -> compare(run, control));
+    }
+    if (run.world().mayHoldsKeepPodsOut()) {
+      rerun(again -> {
+        if (again.play(plan) && !mayStartPodAfterHolds(again)) {
+          run.world().dismissHolds();
+        }
+      });
+    }
+  }
+
+  /** The first run has reported the problems of the input. A step of the script that needs the manifests fails in silence. */
+  private void rerun(Consumer<Simulation> task) {
+    try (World world = worlds.get()) {
+      Simulation simulation = Simulation.load(input, world, progress, new Problems());
+      if (simulation != null) {
+        task.accept(simulation);
+        world.check();
+      }
+    }
+  }
+
+  /** The control run lasts as long as the first, since the manifests may have prolonged that beyond the end of a hold or the like. */
+  private void compare(Simulation run, Simulation control) {
+    Duration tolerance = run.world().patience();
+    Instant end = run.world().time().now();
+    control.playWithoutChanges(plan, plan.until() == null ? end.plus(tolerance) : end);
+    run.excuse(run.bystanders().sharedWith(control.bystanders(), tolerance), control.incompleteWorkloads());
+  }
+
+  private static boolean mayStartPodAfterHolds(Simulation simulation) {
+    World world = simulation.world();
+    List<Replica> pending = simulation.pending().stream()
+        .flatMap(pod -> Stream.ofNullable(simulation.controlPlane().history().replica(pod.getMetadata().getUid()))).toList();
+    BooleanSupplier hasStarted = () -> pending.stream().anyMatch(replica -> PodStates.isBound(replica.pod()));
+    Instant latest = world.time().now().plus(LONGEST_LOOK_AHEAD);
+    while (world.mayHoldsKeepPodsOut()) {
+      if (hasStarted.getAsBoolean() || world.time().now().isAfter(latest)) {
+        return true;
+      }
+      world.goTo(world.time().now().plus(LOOK_AHEAD_STEP));
+    }
+    simulation.settle();
+    return hasStarted.getAsBoolean() || !world.isAtRest();
+  }
+}
