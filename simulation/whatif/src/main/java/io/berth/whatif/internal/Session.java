@@ -188,7 +188,8 @@ public final class Session {
     }
     var plan = new Plan(script, log, until, setup.listener::step);
     var wishes = new Simulation.Wishes(setup.explain, setup.ignoreVolumes, plan, setup.allRejections);
-    Supplier<World> furtherWorlds = () -> prepare(World.of(world.configuration(), Pace.FLAT_OUT, setup.seed).withClockFor(input), until);
+    Supplier<World> furtherWorlds =
+        () -> prepare(World.of(world.configuration(), Pace.FLAT_OUT, setup.seed).withClockFor(input), until).reportingTo(renderer);
     Report report = Simulation.run(input, world, furtherWorlds, wishes, setup.progress, problems);
     if (report != null) { // only the report knows that a name stands for a replacement
       Set<String> explained = report.explanations().stream().map(each -> each.explanation().pod().uid()).collect(Collectors.toSet());

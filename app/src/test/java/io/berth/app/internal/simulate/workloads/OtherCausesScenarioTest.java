@@ -135,6 +135,31 @@ class OtherCausesScenarioTest {
 
   @Tag("slow")
   @Test
+  void jobThatTheManifestsStarveIsListed() {
+    String cluster = node("n1", 1) + job("sweep", "parallelism: 1, completions: 2") + job("waiting", "completions: 1");
+
+    Answer answer = apply(cluster, withPriority(workload("Deployment", "web", ""), "Never"));
+
+    assertThat(answer.changes()).containsExactly("doesNotFit sweep", "added web");
+    assertThat(answer.status()).isEqualTo(5);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30})
+  void podThatWouldFailLaterIsListedOnlyIfItIsPreempted(int gracePeriod) {
+    String cluster = node("n1", 1) + """
+        {apiVersion: v1, kind: Pod, metadata: {name: bare}, spec: {nodeName: n1, activeDeadlineSeconds: 3600,
+         terminationGracePeriodSeconds: %d, containers: [{name: c, image: x, resources: {requests: {cpu: 1}}}]}}
+        """.formatted(gracePeriod);
+    String preemptor = withPriority(workload("Deployment", "web", ""), "PreemptLowerPriority");
+
+    assertThat(apply(cluster, preemptor, "--until", "2h").changes()).containsExactlyInAnyOrder("removed bare", "added web");
+    assertOnlyWebIsAdded(apply(cluster, HARMLESS, "--until", "2h"));
+  }
+
+  @Tag("slow")
+  @Test
   void jobThatFailsAtItsDeadlineIsNotListed() {
     String cluster = node("n1", 1) + job("sweep", "activeDeadlineSeconds: 60").replace("berth.io/simulated-run-time: 10m", "");
 

@@ -31,7 +31,7 @@ import java.util.Set;
  */
 final class Bystanders {
   private final Map<Group, List<Event>> events = new HashMap<>();
-  private final Map<String, Integer> pendingByWorkload = new HashMap<>();
+  private final Map<String, Integer> pendingByWorkload;
 
   private record Group(String workload, Kind kind) {}
 
@@ -41,20 +41,38 @@ final class Bystanders {
   Bystanders(Map<Replica, PodChange> changes, List<Pod> pending, World world) {
     changes.forEach((replica, change) -> events
         .computeIfAbsent(new Group(workloadOf(replica.pod(), world), change.kind()), _ -> new ArrayList<>())
-        .add(new Event(change, timeOf(replica.pod(), world))));
+        .add(new Event(change, timeOf(replica, world))));
     events.values().forEach(group -> group.sort(Comparator.comparing(Event::time).thenComparing(event -> event.change().pod())));
-    pending.forEach(pod -> pendingByWorkload.merge(workloadOf(pod, world), 1, Integer::sum));
+    pendingByWorkload = countByWorkload(pending, world);
+  }
+
+  private Bystanders(Map<Group, List<Event>> events, Map<String, Integer> pendingByWorkload) {
+    this.events.putAll(events);
+    this.pendingByWorkload = pendingByWorkload;
+  }
+
+  /** Returns a copy with the same changes, and with the pods that are pending at a later time. */
+  Bystanders withPending(List<Pod> pending, World world) {
+    return new Bystanders(events, countByWorkload(pending, world));
+  }
+
+  private static Map<String, Integer> countByWorkload(List<Pod> pods, World world) {
+    Map<String, Integer> counts = new HashMap<>();
+    pods.forEach(pod -> counts.merge(workloadOf(pod, world), 1, Integer::sum));
+    return counts;
   }
 
   private static String workloadOf(Pod pod, World world) {
     return Workloads.subject(Workloads.root(pod, world.cluster()));
   }
 
-  /** Returns when the pod was deleted, or else bound, or else created. */
-  private static Instant timeOf(Pod pod, World world) {
-    if (pod.isMarkedForDeletion()) {
-      return Instant.parse(pod.getMetadata().getDeletionTimestamp());
+  /** Returns when the latest pod was lost, or else bound, or else created. */
+  private static Instant timeOf(Replica replica, World world) {
+    Instant lost = replica.lostAt();
+    if (lost != null) {
+      return lost;
     }
+    Pod pod = replica.pod();
     String creation = pod.getMetadata().getCreationTimestamp();
     Instant created = creation == null ? Instant.EPOCH : Instant.parse(creation);
     return PodStates.isBound(pod) ? requireNonNullElse(world.boundAt(Workloads.key(pod)), created) : created;

@@ -5,11 +5,15 @@ import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.workload.PodHistory.Replica;
 import io.berth.whatif.internal.workload.PodStates;
+import io.berth.whatif.result.PodChange;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,8 +21,10 @@ import java.util.stream.Stream;
  * Plays the input of a finished run again, for two questions that the run cannot answer. What would have happened without the applied
  * manifests? Would a pending pod start once the holds have ended? A simulation is deterministic, so the second run equals the first until
  * the two part. It costs as much as the first, so it is made only if its answer can change the report. A job log is not played again.
+ *
+ * <p>The worlds stay open until this is closed, since a factory may give all of them the plugin that the first run's report still calls.
  */
-final class Reruns {
+final class Reruns implements AutoCloseable {
   /** The time for which a hold is followed beyond the run. If it lasts longer, the guess stays. */
   private static final Duration LONGEST_LOOK_AHEAD = Duration.ofDays(1);
   private static final Duration LOOK_AHEAD_STEP = Duration.ofMinutes(5);
@@ -27,6 +33,10 @@ final class Reruns {
   private final Plan plan;
   private final Supplier<World> worlds;
   private final Progress progress;
+  private final List<World> opened = new ArrayList<>();
+
+  /** The changes and the incomplete workloads that a control run has too. */
+  private record Excuses(Set<PodChange> changes, Set<String> incomplete) {}
 
   /** Prepares reruns in empty worlds that are set up like that of the first run. */
   Reruns(SimulationInput input, Plan plan, Supplier<World> worlds, Progress progress) {
@@ -42,34 +52,38 @@ final class Reruns {
       return;
     }
     if (run.mayListOtherCauses()) {
-      rerun(control -> compare(run, control));
+      rerun(control -> compare(run, control)).ifPresent(excuses -> run.excuse(excuses.changes(), excuses.incomplete()));
     }
-    if (run.world().mayHoldsKeepPodsOut()) {
-      rerun(again -> {
-        if (again.play(plan) && !mayStartPodAfterHolds(again)) {
-          run.world().dismissHolds();
-        }
-      });
+    if (run.world().mayHoldsKeepPodsOut() && rerun(again -> again.play(plan) && !mayStartPodAfterHolds(again)).orElse(false)) {
+      run.world().dismissHolds();
     }
   }
 
-  /** The first run has reported the problems of the input. A step of the script that needs the manifests fails in silence. */
-  private void rerun(Consumer<Simulation> task) {
-    try (World world = worlds.get()) {
-      Simulation simulation = Simulation.load(input, world, progress, new Problems());
-      if (simulation != null) {
-        task.accept(simulation);
-        world.check();
-      }
-    }
+  /**
+   * Returns the answer of a new simulation, or nothing if a plugin or the scheduler has failed in it. The first run has reported the
+   * problems of the input. A step of the script that needs the manifests fails in silence.
+   */
+  private <T> Optional<T> rerun(Function<Simulation, T> question) {
+    World world = worlds.get();
+    opened.add(world);
+    return Optional.ofNullable(Simulation.load(input, world, progress, new Problems())).map(question).filter(_ -> !world.hasFailed());
   }
 
-  /** The control run lasts as long as the first, since the manifests may have prolonged that beyond the end of a hold or the like. */
-  private void compare(Simulation run, Simulation control) {
+  /**
+   * The changes are compared when the control run has lasted as long as the first, since the manifests may have prolonged that beyond the
+   * end of a hold or the like. They may also have shortened it, by starving a Job. So if no end is given, a pod or a workload is excused
+   * only if it still waits at the control run's own end.
+   */
+  private Excuses compare(Simulation run, Simulation control) {
     Duration tolerance = run.world().patience();
     Instant end = run.world().time().now();
     control.playWithoutChanges(plan, plan.until() == null ? end.plus(tolerance) : end);
-    run.excuse(run.bystanders().sharedWith(control.bystanders(), tolerance), control.incompleteWorkloads());
+    Bystanders anyway = control.bystanders();
+    if (plan.until() == null) {
+      control.runToEnd();
+      anyway = anyway.withPending(control.pending(), control.world());
+    }
+    return new Excuses(run.bystanders().sharedWith(anyway, tolerance), control.incompleteWorkloads());
   }
 
   private static boolean mayStartPodAfterHolds(Simulation simulation) {
@@ -86,5 +100,10 @@ final class Reruns {
     }
     simulation.settle();
     return hasStarted.getAsBoolean() || !world.isAtRest();
+  }
+
+  @Override
+  public void close() {
+    opened.forEach(World::close);
   }
 }

@@ -133,11 +133,13 @@ public final class Simulation {
     if (!simulation.play(wishes.plan)) {
       return null;
     }
-    if (!problems.hasErrors()) {
-      new Reruns(input, wishes.plan, furtherWorlds, progress).correct(simulation);
+    try (var reruns = new Reruns(input, wishes.plan, furtherWorlds, progress)) {
+      if (!problems.hasErrors()) {
+        reruns.correct(simulation);
+      }
+      Report report = simulation.report(wishes);
+      return problems.hasErrors() ? null : report;
     }
-    Report report = simulation.report(wishes);
-    return problems.hasErrors() ? null : report;
   }
 
   /** Loads the input into an empty world; returns {@code null} after reporting errors. */
@@ -170,6 +172,11 @@ public final class Simulation {
     world.skipPausesAfter(LONGEST_PAUSE);
     new Plan(plan.script(), null, Duration.between(plane.now(), end), plan.steps())
         .run(world, player, Collections.emptyIterator(), this::showProgress);
+  }
+
+  /** Lets time pass until nothing changes any more, and all pods with a run time have ended. */
+  void runToEnd() {
+    world.runToEnd(this::showProgress);
   }
 
   private ScriptPlayer player() {

@@ -95,6 +95,7 @@ public final class World implements AutoCloseable {
   private @Nullable SelectiveRetries selectiveRetries;
   private Runnable beforeStart = () -> {};
   private boolean skipsPauses;
+  private boolean hasPluginThrown;
   private Duration longestPause = LONGEST_PAUSE;
   private long seed = RecordingPlayer.SEED;
 
@@ -268,6 +269,7 @@ public final class World implements AutoCloseable {
     assembly.join(new SimulationFeature() {
       @Override
       public void pluginThrew(String plugin, Throwable exception) {
+        hasPluginThrown = true;
         renderer.pluginThrew(plugin, exception);
       }
     });
@@ -530,6 +532,11 @@ public final class World implements AutoCloseable {
     assembly.scheduler().problem().ifPresent(problem -> {
       throw new IllegalStateException("the scheduler has come to a stop: " + problem);
     });
+  }
+
+  /** Returns whether {@link #check} would throw, or the exception of a plugin has been {@linkplain #reportingTo reported}. */
+  boolean hasFailed() {
+    return hasPluginThrown || assembly.scheduler().problem().isPresent();
   }
 
   private boolean idle() {

@@ -86,7 +86,7 @@ public final class ControlPlane {
     this.time = time;
     this.gates = gates;
     this.problems = problems;
-    history = new PodHistory(cluster);
+    history = new PodHistory(cluster, time::now);
     checkpoints = new Checkpoints(history, cluster, time);
     loop = new ControllerLoop(time);
     informers = new SharedInformers(cluster, loop::changed);

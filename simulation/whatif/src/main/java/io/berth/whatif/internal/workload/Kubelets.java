@@ -73,7 +73,8 @@ public final class Kubelets implements KubeletEnvironment {
   /** Starts kubelets that only end deleted pods, for a trace or a recording, which has all other changes of its pods. */
   public static Kubelets startForReplay(InMemoryCluster cluster, Timers timers) {
     var kubelets =
-        new Kubelets(cluster, cluster, timers, new Checkpoints(new PodHistory(cluster), cluster, timers), Pod::isMarkedForDeletion);
+        new Kubelets(cluster, cluster, timers, new Checkpoints(new PodHistory(cluster, timers::now), cluster, timers),
+            Pod::isMarkedForDeletion);
     kubelets.start();
     return kubelets;
   }

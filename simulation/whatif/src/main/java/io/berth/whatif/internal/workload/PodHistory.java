@@ -9,6 +9,7 @@ import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ public final class PodHistory {
     private boolean vacant;
     private boolean countsAsPlaced;
     private @Nullable String runsOn;
+    private @Nullable Instant lostAt;
 
     private Replica(Pod pod, boolean loaded) {
       this.pod = pod;
@@ -52,6 +55,11 @@ public final class PodHistory {
       return runsOn;
     }
 
+    /** Returns when the latest pod failed or its deletion began, if that happened during the run. */
+    public @Nullable Instant lostAt() {
+      return lostAt;
+    }
+
     /** Returns whether the latest pod is deleted or is leaving its node. */
     public boolean isGone() {
       return deleted || (pod.isMarkedForDeletion() && PodStates.isBound(pod));
@@ -59,6 +67,7 @@ public final class PodHistory {
   }
 
   private final InMemoryCluster cluster;
+  private final Supplier<Instant> clock;
   private final List<Replica> all = new ArrayList<>();
   private final Set<Replica> toPlace = new LinkedHashSet<>();
   private final Set<Replica> pending = new LinkedHashSet<>();
@@ -68,8 +77,9 @@ public final class PodHistory {
   private int placed;
   private boolean loading = true;
 
-  PodHistory(InMemoryCluster cluster) {
+  PodHistory(InMemoryCluster cluster, Supplier<Instant> clock) {
     this.cluster = cluster;
+    this.clock = clock;
   }
 
   public void start(SharedInformers informers) {
@@ -127,6 +137,7 @@ public final class PodHistory {
     byUid.put(pod.getMetadata().getUid(), replica);
     replica.pod = pod;
     replica.deleted = false;
+    replica.lostAt = null;
     replica.vacant = pod.isMarkedForDeletion();
     if (!loading || !PodStates.isBound(pod)) {
       toPlace.add(replica);
@@ -162,6 +173,7 @@ public final class PodHistory {
     recount(replica);
     if (!replica.vacant && (deleted || pod.isMarkedForDeletion() || PodPhases.of(pod).equals("Failed"))) {
       replica.vacant = true;
+      replica.lostAt = clock.get();
       byFormerKey.put(Workloads.key(pod), replica);
       vacancies.computeIfAbsent(slot(pod), _ -> new ArrayDeque<>(1)).add(replica);
     }
