@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.services.internal.base.GroupWarnings;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -71,7 +72,8 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
   @Override
   public void onAdd(ResourceSlice slice) {
     ResourceSliceSpec spec = slice.getSpec();
-    if (spec != null && spec.getNodeName() != null && GpuNames.USUAL.isDriver(spec.getDriver()) && !spec.getDevices().isEmpty()) {
+    if (spec != null && spec.getNodeName() != null && GpuNames.USUAL.isDriver(spec.getDriver())
+        && spec.getDevices().stream().anyMatch(GpuPool::isGpu)) {
       drivers.computeIfAbsent(spec.getNodeName(), _ -> new TreeMap<>()).put(slice.getMetadata().getName(), spec.getDriver());
       check(spec.getNodeName());
     }

@@ -22,6 +22,7 @@ import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -114,7 +115,7 @@ final class OneGpuOffer {
   private boolean usesDriver(PodInfo pod, NodeInfo node, String driver) {
     return gpuResources(pod)
         .anyMatch(name -> (!name.isExtended() || GpuNames.USUAL.areOfOneVendor(name, driver)) && !isFromPlugin(name, pod, node))
-        || claimsOf(pod).anyMatch(claim -> mayHaveDevices(claim, node, driver));
+        || claimsOf(pod).anyMatch(claim -> mayHaveGpus(claim, node, driver));
   }
 
   private Stream<ClaimInfo> claimsOf(PodInfo pod) {
@@ -122,15 +123,23 @@ final class OneGpuOffer {
         .flatMap(name -> Stream.ofNullable(manager.claims().get(pod.namespace(), name)));
   }
 
-  /** Administrative access takes no device. A claim that is not allocated yet counts if any of its alternatives matches a device. */
-  private boolean mayHaveDevices(ClaimInfo claim, NodeInfo node, String driver) {
+  /** Administrative access takes no device. A claim that is not allocated yet counts if any of its alternatives matches a GPU. */
+  private boolean mayHaveGpus(ClaimInfo claim, NodeInfo node, String driver) {
     ClaimAllocation allocation = claim.allocation();
     if (allocation != null) {
       return allocation.devices().stream()
-          .anyMatch(device -> driver.equals(device.getDriver()) && !Boolean.TRUE.equals(device.getAdminAccess()));
+          .anyMatch(device -> driver.equals(device.getDriver()) && !Boolean.TRUE.equals(device.getAdminAccess()) && mayBeGpu(device, node));
     }
     return PackingAccess.requestsOf(manager.allocator(), claim.toAllocate(manager.allocator())).stream().flatMap(List::stream)
-        .anyMatch(alternative -> devicesOf(node, driver).anyMatch(device -> alternative.filter().amountsOn(device) != null));
+        .anyMatch(alternative -> devicesOf(node, driver).filter(Device::isGpu)
+            .anyMatch(device -> alternative.filter().amountsOn(device) != null));
+  }
+
+  /** A device that is no longer published counts as a GPU. */
+  private boolean mayBeGpu(DeviceRequestAllocationResult held, NodeInfo node) {
+    return devicesOf(node, held.getDriver())
+        .filter(device -> device.name().equals(held.getDevice()) && device.id().poolId().pool().equals(held.getPool()))
+        .allMatch(Device::isGpu);
   }
 
   private Stream<Device> devicesOf(NodeInfo node, String driver) {

@@ -6,6 +6,7 @@ import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.resize.queues.internal.AccountingAccess;
+import java.math.BigDecimal;
 import java.util.List;
 
 /** The way into this package for the internal ones. */
@@ -23,6 +24,16 @@ final class AccountingInternals implements AccountingAccess {
   @Override
   public List<GpuPool> gpuPoolsOn(QueueAccounting accounting, String node) {
     return accounting.gpuPoolsOn(node);
+  }
+
+  @Override
+  public boolean hasOnlyPublishedGpus(QueueAccounting accounting, String claim) {
+    return accounting.gpus().hasOnlyPublishedGpus(claim);
+  }
+
+  @Override
+  public BigDecimal chargedBeyondHeld(QueueAccounting accounting, List<QueuePod> pods) {
+    return accounting.chargedBeyondHeld(pods);
   }
 
   @Override

@@ -24,10 +24,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The facts from nodes, slices, classes and claims that turn a {@link GpuRequest} into a number of GPUs. */
@@ -47,6 +50,7 @@ final class GpuCatalog {
   private final PodIndex claimsByPool = new PodIndex();
   private final Map<String, DeviceClass> classes = new TreeMap<>();
   private final Map<ResourceName, Ask> classByResource = new HashMap<>();
+  private final Set<String> classesOfAccelerators = new HashSet<>();
 
   /** A claim, and the charge for each of its allocated devices. */
   private record Claim(GpuClaim content, List<BigDecimal> charges) {
@@ -90,6 +94,27 @@ final class GpuCatalog {
       sum = sum.add(request.on(node));
     }
     return sum;
+  }
+
+  /** Returns by how much the charge for a claim's shares exceeds the room that they {@linkplain GpuPart#held hold}. */
+  BigDecimal chargedBeyondHeld(String key, String node) {
+    Claim claim = claims.get(key);
+    if (claim == null) {
+      return BigDecimal.ZERO;
+    }
+    BigDecimal sum = BigDecimal.ZERO;
+    for (GpuClaim.Held held : claim.content.devices()) {
+      GpuPart part = partOf(held);
+      if (part != null) {
+        sum = sum.add(part.charge(held.consumed()).subtract(part.held(held.consumed()).roundedDown()));
+      }
+    }
+    List<GpuUse> asked = leftTo(key, claim).stream().filter(options -> !options.isEmpty()).map(options -> leastOf(key, options)).toList();
+    if (asked.stream().anyMatch(use -> use.eachDevice() > 0 && use.eachDevice() < 1)) {
+      BigDecimal least = BigDecimal.valueOf(asked.stream().mapToDouble(GpuUse::amount).sum()).setScale(6, RoundingMode.HALF_UP);
+      sum = sum.add(claimed(key, node).subtract(claim.allocatedGpus()).subtract(least).max(BigDecimal.ZERO));
+    }
+    return sum.stripTrailingZeros();
   }
 
   /** Returns the requests of an unallocated claim. */
@@ -199,11 +224,11 @@ final class GpuCatalog {
     if (claim == null) {
       return false;
     }
-    for (int i = 0; i < claim.charges.size(); i++) {
-      GpuClaim.Held held = claim.content.devices().get(i);
+    for (GpuClaim.Held held : claim.content.devices()) {
       GpuPool pool = supply.pool(held.poolKey());
-      if (pool != null && pool.part(held.device()) != null) {
-        uses.add(new GpuUse(key, pool.gpuOf(held.device()), claim.charges.get(i).doubleValue(), 0, 0));
+      GpuPart part = partOf(held);
+      if (pool != null && part != null) {
+        uses.add(new GpuUse(key, pool.gpuOf(held.device()), part.held(held.consumed()).roundedDown().doubleValue(), 0, 0));
       }
     }
     leftTo(key, claim).stream().filter(options -> !options.isEmpty()).forEach(options -> uses.add(leastOf(key, options)));
@@ -219,7 +244,7 @@ final class GpuCatalog {
     for (GpuClaim.Option option : possible.isEmpty() ? options : possible) {
       double smallest = estimates.smallestDevice(option.ask()).doubleValue();
       boolean takesAllGpus = option.ask().all() && smallest > 0;
-      amount = Math.min(amount, takesAllGpus ? estimates.cost(option.ask(), "").doubleValue() : smallest * (double) option.count());
+      amount = Math.min(amount, takesAllGpus ? estimates.leastHeldByAll(option.ask()).doubleValue() : smallest * (double) option.count());
       eachDevice = Math.min(eachDevice, smallest);
       devices = Math.min(devices, option.count());
     }
@@ -315,9 +340,28 @@ final class GpuCatalog {
     if (!supply.names().isDriver(held.driver())) {
       return BigDecimal.ZERO;
     }
-    GpuPool pool = supply.pool(held.poolKey());
-    GpuPart part = pool == null ? null : pool.part(held.device());
+    GpuPart part = partOf(held);
     return part == null ? ifUnpublished : part.charge(held.consumed());
+  }
+
+  private @Nullable GpuPart partOf(GpuClaim.Held held) {
+    GpuPool pool = supply.pool(held.poolKey());
+    return pool == null ? null : pool.part(held.device());
+  }
+
+  /** Returns whether each GPU that a claim has is still in a slice. */
+  boolean hasOnlyPublishedGpus(String key) {
+    Claim claim = claims.get(key);
+    return claim == null
+        || claim.content.devices().stream().allMatch(held -> !supply.names().isDriver(held.driver()) || partOf(held) != null);
+  }
+
+  /** Returns the extended resources and drivers that do not count, although their names or those of their classes are an accelerator's. */
+  List<String> uncountedAccelerators() {
+    Stream<String> named = supply.published().stream().filter(supply.names()::isUncountedAccelerator);
+    Stream<String> shownByClasses =
+        classesOfAccelerators.stream().flatMap(name -> Stream.ofNullable(estimates.uncountedDriverOf(Ask.ofClass(name))));
+    return Stream.concat(named, shownByClasses).distinct().sorted().toList();
   }
 
   /** Records a class, or its deletion. */
@@ -328,6 +372,10 @@ final class GpuCatalog {
       estimates.retain(Ask.ofClass(name));
     } else if (object == null && classes.remove(name) != null) {
       estimates.release(Ask.ofClass(name));
+    }
+    classesOfAccelerators.remove(name);
+    if (object != null && GpuNames.isClassOfAccelerators(name, DeviceClassResolver.extendedResourceName(object))) {
+      classesOfAccelerators.add(name);
     }
     classByResource.clear();
     // As upstream has it, the newest class gets a resource that several name, and among those of one age the first by name.

@@ -8,6 +8,7 @@ import io.berth.resize.queues.GpuClaim.Ask;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,15 +52,18 @@ final class GpuEstimates {
     @Nullable List<String> selectors;
     final Map<String, BigDecimal> byNode = new HashMap<>();
     final TreeMap<BigDecimal, Integer> nodesByCost = new TreeMap<>();
-    /** The cost of the smallest matching device on each node, and the number of nodes with each such cost. */
+    /** The least that a matching device holds on each node, and the number of nodes with each such amount. */
     final Map<String, BigDecimal> smallestByNode = new HashMap<>();
     final TreeMap<BigDecimal, Integer> nodesBySmallest = new TreeMap<>();
+    /** For an ask for all devices, what those of each node hold together, and the number of nodes with each such amount. */
+    final Map<String, BigDecimal> heldByAllByNode = new HashMap<>();
+    final TreeMap<BigDecimal, Integer> nodesByHeldByAll = new TreeMap<>();
     /** The number of matching devices on each node, and the number of nodes with each such count. */
     final Map<String, Long> devicesByNode = new HashMap<>();
     final TreeMap<Long, Integer> nodesByDevices = new TreeMap<>();
 
     /** The keys of the pools with a matching device that is no GPU. */
-    final Set<String> otherPools = new HashSet<>();
+    final TreeSet<String> otherPools = new TreeSet<>();
 
     /** The cost while no GPU matches. */
     BigDecimal guess = BigDecimal.ZERO;
@@ -142,10 +147,15 @@ final class GpuEstimates {
     return ask.all() ? highest.add(estimate.byNode.getOrDefault(GpuPool.NO_NODE, BigDecimal.ZERO)) : highest;
   }
 
-  /** Returns the least that any one matching device costs. It is 0 if the ask may get a device that is no GPU. */
+  /** Returns the least that any one matching device {@linkplain GpuPart#held holds}. It is 0 if the ask may get a device that is no GPU. */
   BigDecimal smallestDevice(Ask ask) {
     Estimate estimate = of(ask);
     return estimate.nodesBySmallest.isEmpty() || !estimate.otherPools.isEmpty() ? BigDecimal.ZERO : estimate.nodesBySmallest.firstKey();
+  }
+
+  /** Returns the least that an ask for all matching devices holds on any node. */
+  BigDecimal leastHeldByAll(Ask ask) {
+    return of(ask).nodesByHeldByAll.isEmpty() ? BigDecimal.ZERO : of(ask).nodesByHeldByAll.firstKey();
   }
 
   boolean dependsOnNode(Ask ask) {
@@ -163,6 +173,16 @@ final class GpuEstimates {
 
   boolean selectsAnyDevice(Ask ask) {
     return selectsGpus(ask) || !of(ask).otherPools.isEmpty();
+  }
+
+  /** Returns a driver whose devices match the ask and do not count, or {@code null} if there is none or a GPU matches too. */
+  @Nullable String uncountedDriverOf(Ask ask) {
+    TreeSet<String> pools = of(ask).otherPools;
+    return pools.isEmpty() || selectsGpus(ask) ? null : driverOfOtherPool(pools.first());
+  }
+
+  private @Nullable String driverOfOtherPool(String key) {
+    return supply.slicesOfOtherPool(key).stream().map(ResourceSliceSpec::getDriver).findAny().orElse(null);
   }
 
   /** Returns whether the ask is for GPUs, and no device matches it. */
@@ -205,7 +225,7 @@ final class GpuEstimates {
   }
 
   private void matchOtherPool(String key, Ask ask, Estimate estimate) {
-    String driver = supply.slicesOfOtherPool(key).stream().map(ResourceSliceSpec::getDriver).findAny().orElse(null);
+    String driver = driverOfOtherPool(key);
     boolean hasMatch = driver != null && estimate.selectors != null
         && devicesOfClass(ask.deviceClass(), key, driver).stream().anyMatch(device -> selects(ask.selectors(), driver, device));
     if (hasMatch) {
@@ -226,15 +246,20 @@ final class GpuEstimates {
   private void estimateOn(String node, Ask ask, Estimate estimate) {
     BigDecimal cost = null;
     BigDecimal smallest = null;
+    BigDecimal heldByAll = BigDecimal.ZERO;
     long count = 0;
     for (GpuPool pool : supply.poolsOn(node)) {
       for (Map.Entry<GpuPart, Long> devices : matching(pool, ask, estimate.selectors).entrySet()) {
-        BigDecimal one = devices.getKey().node().equals(node) ? devices.getKey().chargeForRequest(ask.capacity()) : null;
-        if (one != null) {
+        GpuPart part = devices.getKey();
+        Map<String, BigInteger> consumed = part.node().equals(node) ? part.consumedBy(ask.capacity()) : null;
+        if (consumed != null) {
+          BigDecimal one = part.charge(consumed);
+          BigDecimal held = part.held(consumed).roundedDown();
           BigDecimal others = Objects.requireNonNullElse(cost, BigDecimal.ZERO);
           cost = ask.all() ? others.add(one.multiply(BigDecimal.valueOf(devices.getValue()))) : others.max(one);
-          smallest = smallest == null ? one : smallest.min(one);
-          count += devices.getKey().shareable() ? ANY_NUMBER : devices.getValue();
+          smallest = smallest == null ? held : smallest.min(held);
+          heldByAll = heldByAll.add(held.multiply(BigDecimal.valueOf(devices.getValue())));
+          count += part.shareable() ? ANY_NUMBER : devices.getValue();
         }
       }
     }
@@ -242,6 +267,9 @@ final class GpuEstimates {
     GpuCatalog.recount(estimate.nodesByCost, old, cost);
     BigDecimal oldSmallest = smallest == null ? estimate.smallestByNode.remove(node) : estimate.smallestByNode.put(node, smallest);
     GpuCatalog.recount(estimate.nodesBySmallest, oldSmallest, smallest);
+    BigDecimal all = cost == null || !ask.all() ? null : heldByAll;
+    BigDecimal oldAll = all == null ? estimate.heldByAllByNode.remove(node) : estimate.heldByAllByNode.put(node, all);
+    GpuCatalog.recount(estimate.nodesByHeldByAll, oldAll, all);
     Long counted = count == 0 ? null : Math.min(count, ANY_NUMBER);
     Long oldCount = counted == null ? estimate.devicesByNode.remove(node) : estimate.devicesByNode.put(node, counted);
     GpuCatalog.recount(estimate.nodesByDevices, oldCount, counted);

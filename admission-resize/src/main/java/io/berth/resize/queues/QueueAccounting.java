@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -304,6 +305,16 @@ public final class QueueAccounting {
         .reduce(BigDecimal.ZERO, BigDecimal::add);
   }
 
+  /** Returns the part of {@link #claimedGpus} that takes no room, since a share is charged at least its part of the memory. */
+  BigDecimal chargedBeyondHeld(List<QueuePod> pods) {
+    Map<String, BigDecimal> excess = new HashMap<>();
+    for (QueuePod pod : pods) {
+      Stream.concat(pod.gpus().claims().stream(), Stream.ofNullable(pod.gpus().resourcesClaim()).map(GpuRequest.ResourcesClaim::key))
+          .forEach(claim -> excess.put(claim, gpus.chargedBeyondHeld(claim, pod.node())));
+    }
+    return excess.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
   /** Returns the room that a resize must leave to the nominated pods of a queue and its descendants, if the rules ask for that. */
   public QueueUsage keptFromResizes(QueueInfo queue) {
     if (!rules.resizesCountNominatedPods()) {
@@ -418,7 +429,7 @@ public final class QueueAccounting {
     QueueUsage usage = tree.usage(name).minus(new QueueUsage(QueueAmounts.ZERO, passedOn, QueueAmounts.ZERO));
     QueueInfo queue = tree.queue(name);
     return queue == null ? QueueFindings.ofMissing(name, tree)
-        : QueueFindings.of(queue, usage, tree, counted, models.names(), gpus.supply(), pools);
+        : QueueFindings.of(queue, usage, tree, counted, models.names(), gpus, pools);
   }
 
   /** Returns the problems of the PodGroup with this {@code namespace/name}. */
@@ -463,6 +474,7 @@ public final class QueueAccounting {
       case DeviceClass deviceClass -> {
         gpus.setClass(name, exists ? deviceClass : null);
         rechargeDeviceUsers();
+        listener.gpuModelsChanged();
       }
       default -> setOwner(object, exists);
     }
@@ -483,6 +495,7 @@ public final class QueueAccounting {
 
   private void setSlice(String name, @Nullable ResourceSlice slice) {
     List<String> published = gpus.supply().published();
+    List<String> hidingChips = gpus.supply().driversHidingChips();
     GpuCatalog.Change change = gpus.setSlice(name, slice);
     change.nodes().forEach(listener::gpusChanged);
     change.claims().forEach(claim -> recharge(byClaim.get(claim)));
@@ -492,7 +505,8 @@ public final class QueueAccounting {
       boolean anyNode = change.nodes().contains(GpuPool.NO_NODE);
       (anyNode ? byGpuNode.keys().stream().sorted().toList() : change.nodes()).forEach(node -> recharge(byGpuNode.get(node)));
     }
-    if (models.setSlice(name, slice, rules.gpuNames()) || !published.equals(gpus.supply().published())) {
+    if (models.setSlice(name, slice, rules.gpuNames()) || change.estimates() || !published.equals(gpus.supply().published())
+        || !hidingChips.equals(gpus.supply().driversHidingChips())) {
       listener.gpuModelsChanged();
     }
   }

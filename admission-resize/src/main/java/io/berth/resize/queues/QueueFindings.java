@@ -3,7 +3,6 @@ package io.berth.resize.queues;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.internal.GoDurations;
 import io.berth.objects.internal.gpus.GpuNames;
-import io.berth.objects.internal.gpus.GpuSupply;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ final class QueueFindings {
   }
 
   static List<Finding> of(QueueInfo queue, QueueUsage usage, QueueTree tree, Set<QueueResource> counted, Set<String> gpuModels,
-      GpuSupply supply, NodePools pools) {
+      GpuCatalog gpus, NodePools pools) {
     var checks = new QueueFindings(queue);
     String defect = tree.defect(queue.name());
     if (defect != null) {
@@ -50,8 +49,8 @@ final class QueueFindings {
     }
     checks.gpuModels(pools.named().isEmpty() ? gpuModels : Set.of(), tree);
     Stream.ofNullable(pools.findingOf(queue)).forEach(checks.findings::add);
-    checks.uncountedAccelerators(supply, tree);
-    checks.migBesideWholeGpus(pools.named().isEmpty() ? supply.published() : List.of(), tree);
+    checks.uncountedAccelerators(gpus, tree);
+    checks.migBesideWholeGpus(pools.named().isEmpty() ? gpus.supply().published() : List.of(), tree);
     return checks.findings;
   }
 
@@ -77,10 +76,18 @@ final class QueueFindings {
     }
   }
 
-  /** The cluster gets one warning, on its first queue. */
-  private void uncountedAccelerators(GpuSupply supply, QueueTree tree) {
-    List<String> names = supply.published().stream().filter(supply.names()::isUncountedAccelerator).toList();
-    if (!names.isEmpty() && tree.queues().get(0).name().equals(queue.name())) {
+  /** The cluster gets these warnings on its first queue. */
+  private void uncountedAccelerators(GpuCatalog gpus, QueueTree tree) {
+    List<String> names = gpus.uncountedAccelerators();
+    List<String> hidingChips = gpus.supply().driversHidingChips();
+    if ((names.isEmpty() && hidingChips.isEmpty()) || !tree.queues().get(0).name().equals(queue.name())) {
+      return;
+    }
+    if (!hidingChips.isEmpty()) {
+      add("UncountedAccelerator", "each counter set of " + String.join(", ", hidingChips) + " counts as one GPU, but may hold several"
+          + " whole chips; if so, quotas and limits admit too many, so let the driver publish its chips without shared counters");
+    }
+    if (!names.isEmpty()) {
       add("UncountedAccelerator", "no queue counts " + String.join(", ", names) + ", so no quota, limit or share applies to it;"
           + " to count it as GPUs, add it to the argument extraResources of QueueCapacity");
     }

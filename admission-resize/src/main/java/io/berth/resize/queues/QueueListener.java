@@ -24,7 +24,7 @@ public interface QueueListener {
   /** Called with {@code namespace/name} when a PodGroup or one of its pods changes. */
   default void groupChanged(String group) {}
 
-  /** The set of GPU models in the cluster has changed, or that of its extended resources, DRA drivers or node pools. */
+  /** The set of GPU models in the cluster has changed, or that of its extended resources, DRA drivers, device classes or node pools. */
   default void gpuModelsChanged() {}
 
   /** Called with a node's name when {@link QueueAccounting#gpusOf} may have changed for it. */

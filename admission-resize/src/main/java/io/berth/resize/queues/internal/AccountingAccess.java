@@ -8,6 +8,7 @@ import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
+import java.math.BigDecimal;
 import java.util.List;
 
 /** The package-private methods of the accounting that Berth's other packages need. */
@@ -23,6 +24,12 @@ public interface AccountingAccess {
   List<GpuUse> gpuUses(QueueAccounting accounting, QueuePod pod);
 
   List<GpuPool> gpuPoolsOn(QueueAccounting accounting, String node);
+
+  /** Returns whether each GPU of the claim with this {@code namespace/name} is still in a slice. */
+  boolean hasOnlyPublishedGpus(QueueAccounting accounting, String claim);
+
+  /** Returns the GPUs that the claims of these pods are charged, but that take no room on a node. A shared claim counts once. */
+  BigDecimal chargedBeyondHeld(QueueAccounting accounting, List<QueuePod> pods);
 
   ClaimCeilings ceilings(QueueAccounting accounting);
 

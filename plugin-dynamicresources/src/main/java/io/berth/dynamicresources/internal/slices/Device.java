@@ -5,6 +5,7 @@ import io.berth.dynamicresources.internal.cel.CelEvaluationException;
 import io.berth.dynamicresources.internal.cel.CompiledSelector;
 import io.berth.dynamicresources.internal.cel.DerivedAttribute;
 import io.berth.dynamicresources.slices.DeviceId;
+import io.berth.objects.internal.gpus.GpuPool;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttribute;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCounterConsumption;
@@ -141,6 +142,11 @@ public final class Device {
       return null;
     }
     return attributes.get(fullName.substring(slash + 1));
+  }
+
+  /** Whether it is a GPU or a part of one, given that its driver is one of GPUs. */
+  public boolean isGpu() {
+    return GpuPool.isGpu(bean);
   }
 
   /** What expressions see of it. */

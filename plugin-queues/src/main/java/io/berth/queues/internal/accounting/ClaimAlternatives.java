@@ -206,10 +206,7 @@ public final class ClaimAlternatives implements AlternativeRules {
 
   /** A device whose slice is gone keeps its last charge, which could not be restored after the trial. */
   private boolean hasOnlyPublishedGpus(PodInfo pod) {
-    List<String> claims = claimsOf(pod).toList();
-    BigDecimal published = queues.gpus().usesOf(pod).stream().filter(use -> claims.contains(use.holder()))
-        .map(use -> BigDecimal.valueOf(use.amount())).reduce(BigDecimal.ZERO, BigDecimal::add);
-    return published.compareTo(queues.accounting().claimedGpus(List.of(entryOf(pod)))) == 0;
+    return claimsOf(pod).allMatch(claim -> AccountingAccess.get().hasOnlyPublishedGpus(queues.accounting(), claim));
   }
 
   /** Returns whether a claim of the pod has alternatives, of any sizes. */

@@ -81,13 +81,14 @@ public final class TaintedGpus {
         .toList();
   }
 
-  /** Returns the GPUs of these pods' claims, without the closed ones. Those are no part of the total anyway. */
+  /** Returns the GPUs that these pods' claims hold, without the closed ones. Those are no part of the total anyway. */
   public BigDecimal openClaimedBy(List<QueuePod> pods) {
     Map<String, List<String>> closedByNode = new HashMap<>();
     double closed = pods.stream().flatMap(pod -> AccountingAccess.get().gpuUses(accounting, pod).stream()
         .filter(use -> !use.gpu().isEmpty() && closedByNode.computeIfAbsent(pod.node(), this::closedOn).contains(use.gpu())))
         .distinct().mapToDouble(GpuUse::amount).sum();
-    return accounting.claimedGpus(pods).subtract(BigDecimal.valueOf(closed).setScale(6, RoundingMode.HALF_UP).stripTrailingZeros());
+    BigDecimal held = accounting.claimedGpus(pods).subtract(AccountingAccess.get().chargedBeyondHeld(accounting, pods));
+    return held.subtract(BigDecimal.valueOf(closed).setScale(6, RoundingMode.HALF_UP).stripTrailingZeros());
   }
 
   private boolean isClosed(Device device, GpuPool pool) {

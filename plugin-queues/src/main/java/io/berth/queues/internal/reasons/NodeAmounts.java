@@ -13,6 +13,7 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -113,12 +114,23 @@ final class NodeAmounts {
   }
 
   private BigDecimal gpusOf(List<QueuePod> claimants) {
-    BigDecimal claimed = queues == null ? BigDecimal.ZERO : queues.accounting().claimedGpus(claimants);
+    BigDecimal claimed = queues == null ? BigDecimal.ZERO
+        : queues.accounting().claimedGpus(claimants).subtract(AccountingAccess.get().chargedBeyondHeld(queues.accounting(), claimants));
     return claimants.stream().map(pod -> pod.requests().get(QueueResource.GPU)).reduce(claimed, BigDecimal::add);
   }
 
-  /** Returns what a pod requests, or uses on its node. */
+  /** Returns the room that a pod requests, or uses on its node. */
   QueueAmounts of(PodInfo pod) {
+    QueueAmounts charge = chargeOf(pod);
+    if (queues == null || !NodeNeeds.hasClaims(pod)) {
+      return charge;
+    }
+    BigDecimal excess = AccountingAccess.get().chargedBeyondHeld(queues.accounting(), List.of(QueuePod.of(pod)));
+    return charge.plusGpus(excess.min(charge.get(QueueResource.GPU)).negate()); // another pod may be charged for the claim
+  }
+
+  /** Returns what the pod costs a queue, which for a share of a GPU may be more than its room. */
+  QueueAmounts chargeOf(PodInfo pod) {
     if (queues == null) {
       return QueueAmounts.of(pod.resources().onNode());
     }

@@ -422,7 +422,7 @@ public final class PlacementSurvey implements Refusals.Survey {
             .toList();
     BigDecimal gpus = each.get(QueueResource.GPU);
     boolean shareClaim = queues != null && equal.size() > 1 && gpus.signum() > 0
-        && queues.demandOf(equal).get(QueueResource.GPU).compareTo(gpus) == 0;
+        && queues.demandOf(equal).get(QueueResource.GPU).compareTo(amounts.chargeOf(largest).get(QueueResource.GPU)) == 0;
     List<String> topology = gang == null ? List.of() : gang.root().requiredKeys();
     List<String> domain = gang == null || topology.isEmpty() ? List.of() : gang.placed().stream()
         .flatMap(member -> Stream.ofNullable(snapshot.node(member.nodeName()))).filter(node -> node.labels().keySet().containsAll(topology))

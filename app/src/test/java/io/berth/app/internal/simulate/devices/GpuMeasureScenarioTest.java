@@ -22,6 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GpuMeasureScenarioTest {
   private static final String ONE_SLICE = "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].slices == 1\"}}]";
 
+  private static final String EIGHT_SHARES_AND_OPTIONAL_MEMORY = "allowMultipleAllocations: true, capacity: {"
+      + "memory: {value: 80Gi, requestPolicy: {default: 0, validRange: {min: 0}}},"
+      + " shares: {value: 8, requestPolicy: {default: 1, validRange: {min: 1}}}}";
+  private static final String ALL_MEMORY = "capacity: {requests: {memory: 80Gi}}";
+
   @TempDir private Path folder;
 
   private static GpuInput limitedTo(double gpus) {
@@ -207,6 +212,97 @@ final class GpuMeasureScenarioTest {
         + " shares: {value: 4, requestPolicy: {default: 1, validRange: {min: 1}}}}";
 
     assertThat(claims(limitedTo(1).deviceNode("n0", DRIVER, 2, device), 8, "").simulateQueues().nodesOf("q-")).hasSize(4);
+  }
+
+  @Test
+  void aLimitOfOneGpuAdmitsOneShareWithAllOfItsMemory() {
+    GpuInput input = claims(limitedTo(1).deviceNode("n0", DRIVER, 4, EIGHT_SHARES_AND_OPTIONAL_MEMORY), 4, ALL_MEMORY);
+
+    assertThat(input.simulateQueues().nodesOf("q-")).hasSize(1);
+  }
+
+  private static GpuInput holdingAllMemoryOf(int gpus, GpuInput input) {
+    input.deviceNode("n0", DRIVER, gpus, EIGHT_SHARES_AND_OPTIONAL_MEMORY);
+    for (int i = 0; i < gpus; i++) {
+      input.holding("q-" + i, "n0", "d" + i, ALL_MEMORY,
+          "shareID: 00000000-0000-0000-0000-00000000000" + i + ", consumedCapacity: {memory: 80Gi, shares: 1}");
+    }
+    return input;
+  }
+
+  @Test
+  void aQuotaReclaimsTheMemoryThatSharesHaveBorrowed() {
+    GpuInput input = holdingAllMemoryOf(4, limitedTo(-1).queue("r", "quota: 3, limit: -1"));
+    GpuInput.Outcome outcome = input.claiming("r-0", "capacity: {requests: {memory: 40Gi}}", "").simulateQueues();
+
+    assertThat(outcome.nodesOf("r-")).hasSize(1);
+    assertThat(outcome.gpusInUse()).containsEntry("q", new BigDecimal(3)).containsEntry("r", new BigDecimal("0.5"));
+  }
+
+  @Test
+  void aReclaimCountsTheSharesThatAreLeftBesideOneWithAllMemory() {
+    GpuInput input = holdingAllMemoryOf(2, limitedTo(-1).queue("r", "quota: 2, limit: -1"));
+    input.add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: r, minMember: 3}}")
+        .add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: t},"
+            + " spec: {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices, capacity: {requests: {shares: 4}}}}]}}}}");
+    for (int i = 0; i < 3; i++) {
+      input.add("{apiVersion: v1, kind: Pod, metadata: {name: r-%d, annotations: {pod-group-name: g}}, spec: {schedulerName: berth,"
+          + " containers: [{name: c, image: i}], resourceClaims: [{name: r, resourceClaimTemplateName: t}]}}", i);
+    }
+    GpuInput.Outcome outcome = input.simulateQueues();
+
+    assertThat(outcome.nodesOf("r-")).hasSize(3);
+    assertThat(outcome.report().get("evictions")).hasSize(1);
+  }
+
+  @Test
+  void aMessageCountsTheRoomThatSharesHoldAndNotTheirCharges() {
+    GpuInput input = holdingAllMemoryOf(1, limitedTo(-1)).claiming("q-new", "capacity: {requests: {shares: 8}}", "");
+
+    assertThat(input.simulateQueues().report().get("pending").toString()).contains("its nodes have 0.875");
+  }
+
+  @Test
+  void aShareWithoutAQueueTakesOnlyWhatItHoldsFromTheFairShares() {
+    GpuInput input = holdingAllMemoryOf(1, new GpuInput().deviceClass(DRIVER, "")).queue("r", "quota: 0, overQuotaWeight: 1, limit: -1")
+        .claiming("r-0", "capacity: {requests: {shares: 7}}", "");
+
+    assertThat(input.simulateQueues().gpuShares().get("r")).isEqualByComparingTo("0.875");
+  }
+
+  @Test
+  void aDeviceForAdministrationIsInNoShareAndCostsNothing() {
+    String type = "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].type == '%s'\"}}]";
+    GpuInput input = limitedTo(0).queue("r", "quota: 0, overQuotaWeight: 1, limit: -1").node("n0", "")
+        .slice("n0", DRIVER, 1, "devices: [{name: d0, attributes: {type: {string: gpu}}}, {name: d1, attributes: {type: {string: admin}}}]")
+        .claiming("q-0", type.formatted("admin"), "").claiming("r-0", type.formatted("gpu"), "").claiming("r-1", type.formatted("gpu"), "");
+    GpuInput.Outcome outcome = input.simulateQueues();
+
+    assertThat(outcome.nodesOf("q-")).hasSize(1);
+    assertThat(outcome.gpuShares().get("r")).isEqualByComparingTo("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"example.com/gpu-nic-pair, 1", "example.com/nic, 0", "example.com/gpu-direct, 0"})
+  void aDriverGetsAWarningIfItsClassNamesAnAccelerator(String resource, int warnings) throws IOException {
+    GpuInput input = new GpuInput().deviceClass("pairs.example.com", "extendedResourceName: " + resource).queue("q", "quota: 0, limit: 2")
+        .deviceNode("n0", "pairs.example.com", 4, "").pods("q-", 4, resource + ": 1", "");
+    assertThat(input.simulateQueues().queueWarnings()).hasSize(warnings).allMatch(warning -> warning.contains("pairs.example.com"));
+
+    GpuInput.Outcome named = input.simulateQueues(withExtraResources("[pairs.example.com]"));
+    assertThat(named.nodesOf("q-")).hasSize(2);
+    assertThat(named.queueWarnings()).isEmpty();
+  }
+
+  @Test
+  void chipsThatShareACounterSetGetAWarningAndPartitionsNone() {
+    GpuInput chips = limitedTo(2).node("n0", "").slice("n0", DRIVER, 2, "sharedCounters: [{name: trays, counters: {tray-0: {value: 8}}}]")
+        .slice("n0", DRIVER, 2,
+            "devices: " + list(8, i -> "{name: d" + i + ", consumesCounters: [{counterSet: trays, counters: {tray-0: {value: 1}}}]}"));
+    GpuInput partitions = limitedTo(2).node("n0", "").partitions("n0", DRIVER, 2, 4);
+
+    assertThat(claims(chips, 1, "").simulateQueues().queueWarnings()).singleElement().asString().contains(DRIVER, "several whole chips");
+    assertThat(claims(partitions, 1, ONE_SLICE).simulateQueues().queueWarnings()).isEmpty();
   }
 
   @ParameterizedTest

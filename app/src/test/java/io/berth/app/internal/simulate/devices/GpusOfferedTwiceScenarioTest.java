@@ -149,4 +149,15 @@ final class GpusOfferedTwiceScenarioTest {
 
     assertThat(input.simulate(PACKING).nodesOf("p")).hasSize(4);
   }
+
+  @Test
+  void aClaimOfADeviceForAdministrationIsNoUseOfTheGpus() {
+    GpuInput input = new GpuInput().nodes(1, "example.com/gpu: 2").deviceClass(GpuInput.DRIVER, "")
+        .slice("n0", GpuInput.DRIVER, 1,
+            "devices: [{name: d0, attributes: {type: {string: gpu}}}, {name: d1, attributes: {type: {string: admin}}}]")
+        .pod("p0", ONE, "").claiming("p1", "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].type == 'admin'\"}}]", "")
+        .pod("p2", ONE, "");
+
+    assertThat(input.simulate(PACKING).nodesOf("p")).hasSize(3);
+  }
 }

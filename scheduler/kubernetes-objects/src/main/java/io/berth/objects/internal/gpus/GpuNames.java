@@ -36,7 +36,8 @@ public record GpuNames(Set<String> extra) {
   private static final Pattern MIG = Pattern.compile("nvidia\\.com/mig-(?:\\d{1,9}c\\.)?(\\d{1,9})g\\..*");
   private static final String THOUSANDTHS = "/gpu-milli";
   private static final String MIG_CLASS = "mig.nvidia.com";
-  private static final Pattern ACCELERATOR = Pattern.compile("(?i).*(gpu|neuron|gaudi|ascend|\\b[tn]pu\\b).*");
+  private static final Pattern ACCELERATOR = Pattern.compile("(?i).*(gpu|accelerator|neuron|gaudi|ascend|tenstorrent|hygon|cambricon"
+      + "|enflame|furiosa|rebellions|spyre|\\b([tnx]pu|[dh]cu)\\b).*");
   /** Names such as {@code nvidia.com/a100}. The domain alone does not tell, since NVIDIA's network cards have it too. */
   private static final Pattern MODEL = Pattern.compile("(?i)(nvidia|amd)\\.com/(.*[-_.])?"
       + "(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9]\\d).*");
@@ -139,7 +140,16 @@ public record GpuNames(Set<String> extra) {
   /** Returns whether an extended resource or a driver has the name of an accelerator, but does not count. */
   public boolean isUncountedAccelerator(String name) {
     boolean counts = name.contains("/") ? isResource(ResourceName.of(name)) : isDriver(name);
-    return !counts && ACCELERATOR.matcher(name).matches() && !NO_DEVICE.matcher(name).matches();
+    return !counts && namesAccelerator(name);
+  }
+
+  /** Returns whether a device class, or the extended resource that it provides, has the name of an accelerator. */
+  public static boolean isClassOfAccelerators(String deviceClass, String resource) {
+    return namesAccelerator(DeviceClassResolver.RESOURCE_DEVICE_CLASS_PREFIX + deviceClass) || namesAccelerator(resource);
+  }
+
+  private static boolean namesAccelerator(String name) {
+    return ACCELERATOR.matcher(name).matches() && !NO_DEVICE.matcher(name).matches();
   }
 
   /** Returns whether an extended resource is a MIG profile, which counts as one GPU for each of its slices. */

@@ -1,5 +1,6 @@
 package io.berth.objects.internal.gpus;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.resource.v1.Counter;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The physical GPUs behind the devices of one DRA pool. Immutable.
  *
  * <p>A counter set is one GPU, and so are the fixed partitions that name one parent or one PCI address. Any other device is a GPU by
- * itself.
+ * itself, unless its type says that it is none. Some drivers put several whole chips into one counter set, and do not state how many. Such
+ * a set still counts as one GPU, and {@link #mayHideChips} reports it.
  *
  * <p>A partition is the mean of its fractions of the set's counters; a fixed one is its fraction of its siblings' memory. The largest
  * fraction would not do, since drivers give each memory slice a counter of its own, which one partition takes whole. A device beside which
@@ -45,6 +47,9 @@ public final class GpuPool {
   private static final List<String> PARENT = List.of("parentUUID", "parentPciAddr", "parentDeviceID");
   /** The types of devices that are a whole GPU. NVIDIA's driver may offer one GPU both for containers and for pass-through. */
   private static final Set<String> WHOLE_TYPES = Set.of("gpu", "vfio", "amdgpu");
+  /** The types of the devices that NVIDIA's driver lists beside its GPUs, for their administration and for its links between nodes. */
+  private static final Set<String> NO_GPU_TYPES = Set.of("admin", "imex-channel");
+  private static final Set<String> PARTITION_TYPES = Set.of("mig", "amdgpu-partition");
   private static final String MEMORY = "memory";
 
   private final String driver;
@@ -54,6 +59,7 @@ public final class GpuPool {
   private final Map<String, Integer> gpusByNode = new TreeMap<>();
   private final List<Gpu> gpus = new ArrayList<>();
   private final Map<String, String> gpuByDevice = new HashMap<>();
+  private boolean mayHideChips;
 
   private record Gpu(String node, List<String> devices) {}
 
@@ -122,6 +128,16 @@ public final class GpuPool {
     return Collections.unmodifiableMap(gpusByNode);
   }
 
+  /** Returns whether a device of a GPU driver is a GPU or a part of one. */
+  public static boolean isGpu(Device device) {
+    return attribute(device, "type").noneMatch(NO_GPU_TYPES::contains);
+  }
+
+  /** Returns whether a counter set has room for two devices of which neither is known to be a partition. */
+  boolean mayHideChips() {
+    return mayHideChips;
+  }
+
   /** One device's use of a GPU's counters, in thousandths. */
   private record Draw(String device, Map<String, BigInteger> amounts) {}
 
@@ -151,7 +167,9 @@ public final class GpuPool {
       List<DeviceCounterConsumption> uses = requireNonNullElse(device.getConsumesCounters(), List.of());
       boolean isWhole = attribute(device, "type").anyMatch(WHOLE_TYPES::contains);
       String parent = PARENT.stream().flatMap(name -> attribute(device, name)).findFirst().orElse(isWhole ? null : addressOf(device));
-      if (!uses.isEmpty()) {
+      if (!isGpu(device)) {
+        sizes.put(device.getName(), Ratio.ZERO);
+      } else if (!uses.isEmpty()) {
         uses.forEach(use -> bySet.computeIfAbsent(use.getCounterSet(), _ -> new ArrayList<>())
             .add(new Draw(device.getName(), amounts(use.getCounters()))));
       } else if (parent != null) {
@@ -196,10 +214,22 @@ public final class GpuPool {
       Map<String, BigInteger> totals = new HashMap<>(published);
       totals.keySet().removeIf(counter -> draws.stream().allMatch(draw -> amount(draw, counter).signum() == 0));
       for (Draw draw : draws) {
-        boolean alone = draws.stream().noneMatch(other -> !other.device.equals(draw.device) && fitTogether(draw, other, totals));
+        boolean alone = fitsAlone(draw, draws, totals);
         // Until the slice with the counters has arrived, no partition is known to be small.
         sizes.merge(draw.device, alone || published.isEmpty() ? Ratio.ONE : Ratio.meanFraction(draw.amounts, totals), Ratio::plus);
       }
+      List<Draw> possibleChips = draws.stream().filter(draw -> !isPartition(draw)).toList();
+      mayHideChips |= !published.isEmpty() && possibleChips.stream().anyMatch(draw -> !fitsAlone(draw, possibleChips, totals));
+    }
+
+    /** Whole chips have memory of their own, so devices that divide a counter of memory are parts of one chip. */
+    private boolean isPartition(Draw draw) {
+      Device device = requireNonNull(devices.get(draw.device));
+      if (attribute(device, "type").anyMatch(WHOLE_TYPES::contains)) {
+        return false;
+      }
+      return attribute(device, "type").anyMatch(PARTITION_TYPES::contains) || draw.amounts.keySet().stream().anyMatch(GpuPart::isMemory)
+          || Stream.concat(PARENT.stream(), Stream.of("profile")).flatMap(name -> attribute(device, name)).findAny().isPresent();
     }
 
     private void measureFixedPartitions(List<Device> siblings) {
@@ -219,6 +249,10 @@ public final class GpuPool {
     private String nodeOf(String device) {
       return nodes.getOrDefault(device, NO_NODE);
     }
+  }
+
+  private static boolean fitsAlone(Draw draw, List<Draw> others, Map<String, BigInteger> totals) {
+    return others.stream().noneMatch(other -> !other.device.equals(draw.device) && fitTogether(draw, other, totals));
   }
 
   private static boolean fitTogether(Draw one, Draw other, Map<String, BigInteger> totals) {

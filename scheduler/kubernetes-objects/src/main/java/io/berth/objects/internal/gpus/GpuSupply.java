@@ -27,6 +27,8 @@ public final class GpuSupply {
   private final Map<String, List<GpuPool>> poolsByNode = new HashMap<>();
   /** The number of nodes that offer each extended resource, and of slices of each driver. */
   private final Map<String, Integer> publishers = new TreeMap<>();
+  /** By driver, the number of pools that may have more chips than are counted. */
+  private final Map<String, Integer> poolsHidingChips = new TreeMap<>();
   private GpuNames names = GpuNames.USUAL;
 
   /** The replacement of a pool. A pool that is new has no old version, one that is gone no new version, and one without GPUs neither. */
@@ -88,6 +90,13 @@ public final class GpuSupply {
     publishers.remove(name, 0);
   }
 
+  private void countIfHidingChips(@Nullable GpuPool pool, int difference) {
+    if (pool != null && pool.mayHideChips()) {
+      poolsHidingChips.merge(pool.driver(), difference, Integer::sum);
+      poolsHidingChips.remove(pool.driver(), 0);
+    }
+  }
+
   private List<PoolChange> readAgain(Collection<String> keys) {
     List<PoolChange> changes = new ArrayList<>();
     for (String key : keys) {
@@ -101,6 +110,8 @@ public final class GpuSupply {
       if (after != null) {
         after.gpusByNode().keySet().forEach(node -> poolsByNode.computeIfAbsent(node, _ -> new ArrayList<>(1)).add(after));
       }
+      countIfHidingChips(before, -1);
+      countIfHidingChips(after, 1);
       changes.add(new PoolChange(key, before, after));
     }
     return changes;
@@ -152,6 +163,11 @@ public final class GpuSupply {
         names.perUnit(name).multiply(BigDecimal.valueOf(amount)), BigDecimal::add));
     ofPlugins.forEach((vendor, gpus) -> byVendor.merge(vendor, gpus, BigDecimal::max));
     return byVendor.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  /** Returns the drivers with a counter set that counts as one GPU, but may hold several whole chips; sorted. */
+  public List<String> driversHidingChips() {
+    return List.copyOf(poolsHidingChips.keySet());
   }
 
   /** Returns the extended resources and drivers that the cluster has, sorted. */

@@ -58,6 +58,12 @@ class GpuNamesTest {
     assertThat(named.isUncountedAccelerator("tpu.google.com")).as("the list replaces the known accelerators").isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"tenstorrent.com, true", "dra.hygon.com, true", "hygon.com/dcunum, true", "hygon.com/dcumem, false", "dra.net, false"})
+  void theNameOfAVendorShowsAnUncountedAccelerator(String name, boolean uncounted) {
+    assertThat(GpuNames.USUAL.isUncountedAccelerator(name)).isEqualTo(uncounted);
+  }
+
   @Test
   void aNativeResourceCannotBeNamedAsAGpu() {
     ArgsReader args = ArgsReader.of("Args", Map.of("extraResources", List.of("cpu")));

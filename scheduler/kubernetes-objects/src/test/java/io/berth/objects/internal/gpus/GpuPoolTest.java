@@ -15,11 +15,16 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacity;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacityBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpecBuilder;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The GPUs behind DRA devices. The numbers are the examples of the reference for queues. */
 class GpuPoolTest {
@@ -56,7 +61,31 @@ class GpuPoolTest {
   }
 
   private static @Nullable BigDecimal charge(GpuPart part, Map<String, Quantity> requests) {
-    return part.chargeForRequest(GpuPart.amounts(requests));
+    Map<String, BigInteger> consumed = part.consumedBy(GpuPart.amounts(requests));
+    return consumed == null ? null : part.charge(consumed);
+  }
+
+  private static DeviceCapacity withDefault(String amount, String taken) {
+    return capacity(amount).edit().withNewRequestPolicy().withDefault(new Quantity(taken)).endRequestPolicy().build();
+  }
+
+  private static DeviceBuilder ofType(String name, String type) {
+    return device(name).addToAttributes("type", new DeviceAttributeBuilder().withString(type).build());
+  }
+
+  /** Returns the drivers that are reported for two devices which each take one of a counter. */
+  private static List<String> hidingChips(String type, String counter, String total) {
+    Device[] devices = Stream.of("a", "b").map(name -> ofType(name, type).addNewConsumesCounter().withCounterSet("set")
+        .addToCounters(counter, new Counter(new Quantity("1"))).endConsumesCounter().build()).toArray(Device[]::new);
+    var supply = new GpuSupply();
+    supply.setSlice("devices", slice(devices).build());
+    assertThat(supply.driversHidingChips()).as("before the counters are known").isEmpty();
+    supply.setSlice("counters",
+        slice().addNewSharedCounter().withName("set").addToCounters(counter, new Counter(new Quantity(total))).endSharedCounter().build());
+    List<String> drivers = supply.driversHidingChips();
+    supply.setSlice("devices", null);
+    assertThat(supply.driversHidingChips()).as("without the devices").isEmpty();
+    return drivers;
   }
 
   private static BigDecimal chargeForAllOf(GpuPool pool, String device) {
@@ -64,19 +93,54 @@ class GpuPoolTest {
   }
 
   @Test
-  void aShareCostsTheMeanOfItsFractions() {
+  void aShareCostsTheMeanOfItsFractionsAndAtLeastItsMemory() {
     GpuPart gpu = shareable(Map.of("memory", capacity("80Gi"), "cores", capacity("100")));
 
-    assertThat(charge(gpu, Map.of("memory", new Quantity("20Gi"), "cores", new Quantity("15")))).isEqualByComparingTo("0.2");
+    assertThat(charge(gpu, Map.of("memory", new Quantity("20Gi"), "cores", new Quantity("15")))).isEqualByComparingTo("0.25");
+    assertThat(charge(gpu, Map.of("memory", new Quantity("20Gi"), "cores", new Quantity("55")))).isEqualByComparingTo("0.4");
     assertThat(charge(gpu, Map.of("memory", new Quantity("81Gi")))).as("more than the device has").isNull();
   }
 
-  @Test
-  void aCapacityThatAClaimNeedNotTakeIsLeftOut() {
-    DeviceCapacity optional = capacity("80Gi").edit().withNewRequestPolicy().withDefault(new Quantity("0")).endRequestPolicy().build();
-    GpuPart gpu = shareable(Map.of("shares", capacity("4"), "memory", optional));
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "gpu.nvidia.com/memory", "gpuMemory", "vram", "memoryMiB", "memory_bytes", "memorySizeInGB"})
+  void optionalMemoryIsChargedButTakesNoRoomFromOtherShares(String memory) {
+    GpuPart gpu = shareable(Map.of("shares", withDefault("4", "1"), memory, withDefault("80Gi", "0")));
+    Map<String, Quantity> large = Map.of(memory, new Quantity("60Gi"));
 
-    assertThat(charge(gpu, Map.of("shares", new Quantity("1"), "memory", new Quantity("60Gi")))).isEqualByComparingTo("0.25");
+    assertThat(charge(gpu, Map.of())).isEqualByComparingTo("0.25");
+    assertThat(charge(gpu, Map.of(memory, new Quantity("1Gi")))).isEqualByComparingTo("0.25");
+    assertThat(charge(gpu, large)).isEqualByComparingTo("0.75");
+    assertThat(gpu.held(requireNonNull(gpu.consumedBy(GpuPart.amounts(large)))).roundedDown()).isEqualByComparingTo("0.25");
+  }
+
+  @Test
+  void theBandwidthOfMemoryIsNoMemory() {
+    GpuPart gpu = shareable(Map.of("shares", withDefault("4", "1"), "memoryBandwidth", withDefault("100", "0")));
+
+    assertThat(charge(gpu, Map.of("memoryBandwidth", new Quantity("100")))).isEqualByComparingTo("0.25");
+  }
+
+  @Test
+  void enginesThatNoClaimTakesDoNotLowerTheChargeForMemory() {
+    GpuPart gpu =
+        shareable(Map.of("memory", withDefault("80Gi", "0"), "decoders", withDefault("5", "0"), "encoders", withDefault("1", "0")));
+
+    assertThat(charge(gpu, Map.of("memory", new Quantity("60Gi")))).isEqualByComparingTo("0.75");
+  }
+
+  @Test
+  void aDeviceForAdministrationIsNoGpuButOneOfAnUnknownTypeIs() {
+    var pool = new GpuPool(
+        List.of(slice(ofType("gpu-0", "gpu").build(), ofType("gpu-1", "new").build(), ofType("admin", "admin").build()).build()));
+
+    assertThat(pool.gpusByNode()).containsOnly(entry("n1", 2));
+    assertThat(chargeForAllOf(pool, "admin")).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"chip, tray-0, 2, true", "gpu, memory, 2, true", "chip, tray-0, 1, false", "mig, cores, 2, false", "part, memory, 2, false"})
+  void aCounterSetMayHideChipsIfTwoDevicesFitThatAreNoPartitions(String type, String counter, String total, boolean reported) {
+    assertThat(hidingChips(type, counter, total)).isEqualTo(reported ? List.of(DRIVER) : List.of());
   }
 
   @Test
