@@ -97,6 +97,10 @@ final class Attempt {
     return order.equals(VictimOrder.UPSTREAM) ? queueRules.get().searchFor(preemptor) : Optional.empty();
   }
 
+  boolean neverPreempts() {
+    return queueRules.get().neverPreempts(preemptor);
+  }
+
   /** Makes the state of a dry run count the earlier winners. Filter adds those of the dry run's own node by itself. */
   void countEarlierWinners(CycleState state, NodeInfo except) {
     PreFilterExtensions spread =

@@ -116,7 +116,7 @@ final class GangPreemption {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
-    if (members.stream().anyMatch(PodInfo::neverPreempts)) {
+    if (members.stream().anyMatch(queueRules.get()::neverPreempts)) {
       members.forEach(unreleased::retryAtRelease);
       return result(Code.UNSCHEDULABLE, "not eligible due to preemptionPolicy=Never.", Set.of());
     }

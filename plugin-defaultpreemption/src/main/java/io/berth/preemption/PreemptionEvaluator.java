@@ -153,7 +153,7 @@ public final class PreemptionEvaluator {
     if (preemptors.eligible(state, attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
       // The victim rules report their ends themselves, but VictimExtensions may have refused too.
       Optional.ofNullable(not.until()).ifPresent(end -> protectionEnds.retryAfterRule(end, now, latest, handle));
-      if (latest.neverPreempts()) {
+      if (attempt.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }
       awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));

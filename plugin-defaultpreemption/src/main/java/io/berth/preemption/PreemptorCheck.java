@@ -44,7 +44,7 @@ final class PreemptorCheck {
 
   PreemptionEligibility eligible(CycleState state, Attempt attempt, NodeToStatus statuses) {
     PodInfo pod = attempt.preemptor;
-    if (pod.neverPreempts()) {
+    if (attempt.neverPreempts()) {
       return NEVER;
     }
     if (pod.resizeDeferred()) {

@@ -60,7 +60,7 @@ final class JobResolution {
   }
 
   /** A priority. {@code level} decides the preemptibility, for which a pod without a class has KAI's default. */
-  private record Priority(int value, int level, String source) {}
+  private record Priority(int value, int level, boolean neverPreempts, String source) {}
 
   JobResolution(QueuePod pod, PodGroups groups, Owners owners) {
     this.own = pod.job();
@@ -89,6 +89,7 @@ final class JobResolution {
     checkPreemptibilityLabel(mode, core);
     String leader = leaderLabel();
     return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
+        priority.neverPreempts,
         leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, queue.owner, project,
         unlabelled != null && unlabelled.holds(pod, rules.gpuNames()),
         new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader),
@@ -178,7 +179,8 @@ final class JobResolution {
       return found;
     }
     Priority fallback = ofGroup.text.isEmpty() && own.priority() == 0 ? ofClass(defaultClass()) : null;
-    Priority priority = fallback != null ? fallback : new Priority(own.priority(), groups.defaultPriority(), "spec.priority of the pod");
+    Priority priority = fallback != null ? fallback
+        : new Priority(own.priority(), groups.defaultPriority(), false, "spec.priority of the pod");
     named.stream().filter(name -> decidesPreemptibility && !name.text.isEmpty()).findFirst()
         .ifPresent(missing -> warning = "priority class " + Finding.quote(missing.text) + " does not exist, so the job is treated as "
             + (priority.level < NON_PREEMPTIBLE_PRIORITY ? "preemptible" : "non-preemptible")
@@ -187,8 +189,9 @@ final class JobResolution {
   }
 
   private @Nullable Priority ofClass(Value name) {
-    Integer value = name.text.isEmpty() ? null : groups.priority(name.text);
-    return value == null ? null : new Priority(value, value, "class " + name.text + ", " + name.source);
+    PodGroups.Priority found = name.text.isEmpty() ? null : groups.priority(name.text);
+    return found == null ? null
+        : new Priority(found.value(), found.value(), found.neverPreempts(), "class " + name.text + ", " + name.source);
   }
 
   private Value defaultClass() {

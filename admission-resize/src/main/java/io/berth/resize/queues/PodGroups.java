@@ -31,7 +31,13 @@ final class PodGroups {
     }
   }
 
-  private record Priority(int value, boolean globalDefault) {}
+  /** The settings of a priority class. */
+  record Priority(int value, boolean globalDefault, boolean neverPreempts) {
+    static Priority of(PriorityClass object) {
+      return new Priority(requireNonNullElse(object.getValue(), 0), Boolean.TRUE.equals(object.getGlobalDefault()),
+          "Never".equals(object.getPreemptionPolicy()));
+    }
+  }
 
   @Nullable Group get(String key) {
     return groups.get(key);
@@ -49,18 +55,16 @@ final class PodGroups {
 
   /** Records a priority class, or its deletion, and returns whether anything has changed. */
   boolean setPriority(String name, @Nullable PriorityClass object) {
-    Priority priority =
-        object == null ? null : new Priority(requireNonNullElse(object.getValue(), 0), Boolean.TRUE.equals(object.getGlobalDefault()));
+    Priority priority = object == null ? null : Priority.of(object);
     Priority old = priority == null ? priorities.remove(name) : priorities.put(name, priority);
     defaultPriority =
         priorities.values().stream().filter(Priority::globalDefault).mapToInt(Priority::value).min().orElse(FALLBACK_PRIORITY);
     return !Objects.equals(old, priority);
   }
 
-  /** Returns the value of a priority class, or {@code null} if it does not exist. */
-  @Nullable Integer priority(String name) {
-    Priority priority = priorities.get(name);
-    return priority == null ? null : priority.value();
+  /** Returns a priority class, or {@code null} if it does not exist. */
+  @Nullable Priority priority(String name) {
+    return priorities.get(name);
   }
 
   /** Returns the priority that KAI gives a job without a class. */

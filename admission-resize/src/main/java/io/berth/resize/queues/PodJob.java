@@ -36,6 +36,7 @@ public final class PodJob {
 
   private final Membership membership;
   private final int priority;
+  private final boolean classNeverPreempts;
   private final Role role;
   private final Owners.Chain owners;
   /** The owner whose label gives the queue, if any. */
@@ -47,10 +48,11 @@ public final class PodJob {
   private final Map<String, String> labelWarnings;
   private final GangCores.@Nullable Minimum core;
 
-  PodJob(Membership membership, int priority, Role role, Owners.Chain owners, @Nullable OwnerRef queueOwner, String project,
-      boolean queueRequired, Sources sources, Map<String, String> labelWarnings, GangCores.@Nullable Minimum core) {
+  PodJob(Membership membership, int priority, boolean classNeverPreempts, Role role, Owners.Chain owners, @Nullable OwnerRef queueOwner,
+      String project, boolean queueRequired, Sources sources, Map<String, String> labelWarnings, GangCores.@Nullable Minimum core) {
     this.membership = membership;
     this.priority = priority;
+    this.classNeverPreempts = classNeverPreempts;
     this.role = role;
     this.owners = owners;
     this.queueOwner = queueOwner;
@@ -66,6 +68,7 @@ public final class PodJob {
   private PodJob(PodJob present, PodJob former) {
     this.membership = former.membership;
     this.priority = former.priority;
+    this.classNeverPreempts = former.classNeverPreempts;
     this.role = present.role;
     this.owners = present.owners;
     this.queueOwner = former.queueOwner;
@@ -116,6 +119,11 @@ public final class PodJob {
   /** Returns the value of the job's priority class, or the pod's {@code spec.priority} if no existing class applies. */
   public int priority() {
     return priority;
+  }
+
+  /** Returns whether the class that gives the job its priority has {@code preemptionPolicy: Never}. The pod's spec may say so too. */
+  public boolean classNeverPreempts() {
+    return classNeverPreempts;
   }
 
   /** Returns the pod's part in the job. */
@@ -210,7 +218,7 @@ public final class PodJob {
     Map<String, String> lines = new LinkedHashMap<>();
     OwnerRef gang = gangOwner();
     lines.put("queue", (membership.queue().isEmpty() ? "none" : membership.queue()) + " (" + sources.queue + ")");
-    lines.put("priority", priority + " (" + sources.priority + ")");
+    lines.put("priority", priority + (classNeverPreempts ? ", never preempts" : "") + " (" + sources.priority + ")");
     lines.put("preemptibility", (membership.preemptible() ? "preemptible" : "non-preemptible") + " (" + sources.preemptibility + ")");
     lines.put("group", membership.podGroup().isEmpty()
         ? (gang == null ? "none" : gang + " (its annotation "
@@ -234,7 +242,7 @@ public final class PodJob {
   boolean isScheduledLike(PodJob other) {
     return membership.equals(other.membership) && priority == other.priority && role == other.role && usesQueues() == other.usesQueues()
         && awaitsOwner() == other.awaitsOwner() && topOwnerAnnotations().equals(other.topOwnerAnnotations())
-        && gangAnnotations().equals(other.gangAnnotations());
+        && gangAnnotations().equals(other.gangAnnotations()) && classNeverPreempts == other.classNeverPreempts;
   }
 
   @Override

@@ -21,16 +21,18 @@ import java.util.function.Consumer;
  */
 final class StoredJobs {
   private static final String PART = "jobs";
+  /** The jobs whose class never preempts. A further field of the first part would make the states of earlier versions invalid. */
+  private static final String NON_PREEMPTING_PART = "nonPreemptingJobs";
   private static final Set<String> BUILT_IN = Set.of("v1", "apps/v1", "batch/v1");
 
   private final QueueAccounting accounting;
 
   /** The values that an owner has given to its pods. */
   private record Values(OwnerRef owner, String queue, int priority, boolean preemptible) {
-    PodJob asJob() {
+    PodJob asJob(boolean neverPreempts) {
       String source = "stored for " + owner;
-      return new PodJob(new Membership("", false, queue, preemptible, null), priority, PodJob.Role.WORKER, Owners.Chain.NONE, owner, "",
-          false, new PodJob.Sources(source, source, source, source), Map.of(), null);
+      return new PodJob(new Membership("", false, queue, preemptible, null), priority, neverPreempts, PodJob.Role.WORKER,
+          Owners.Chain.NONE, owner, "", false, new PodJob.Sources(source, source, source, source), Map.of(), null);
     }
   }
 
@@ -43,20 +45,25 @@ final class StoredJobs {
 
   /** Only a lost owner is stored at once. The pods of custom owners come and go too often, and {@link UnassignedPods} covers the latest. */
   void addTo(StoredParts state) {
-    state.add(PART, Stored.class, this::save, this::restore);
+    state.add(PART, Stored.class, () -> save(false), entries -> restore(entries, false));
+    state.add(NON_PREEMPTING_PART, Stored.class, () -> save(true), entries -> restore(entries, true));
     accounting.kept.onNewEntry(state::changed);
   }
 
   /** Parses a scheduler's state, and returns the change that gives its jobs to another accounting. */
   static Consumer<QueueAccounting> in(ConfigMap state) {
     List<Stored> entries = StateFormat.entriesIn(state, PART, Stored.class);
-    return entries.isEmpty() ? accounting -> {} : accounting -> new StoredJobs(accounting).restore(entries);
+    List<Stored> nonPreempting = StateFormat.entriesIn(state, NON_PREEMPTING_PART, Stored.class);
+    return accounting -> {
+      new StoredJobs(accounting).restore(entries, false);
+      new StoredJobs(accounting).restore(nonPreempting, true);
+    };
   }
 
   /** The kept jobs come last, so that they are the last to be left out. */
-  private List<Stored> save() {
+  private List<Stored> save(boolean neverPreempts) {
     Map<Values, List<String>> byJob = new LinkedHashMap<>();
-    accounting.allPods().stream().filter(this::isAtRisk)
+    accounting.allPods().stream().filter(pod -> isAtRisk(pod) && accounting.job(pod).classNeverPreempts() == neverPreempts)
         .sorted(Comparator.comparing((QueuePod pod) -> accounting.job(pod).isKept()).thenComparing(QueuePod::key))
         .forEachOrdered(pod -> byJob.computeIfAbsent(valuesOf(accounting.job(pod)), job -> new ArrayList<>()).add(pod.uid()));
     return byJob.entrySet().stream().map(entry -> new Stored(entry.getKey(), entry.getValue())).toList();
@@ -75,13 +82,16 @@ final class StoredJobs {
     return new Values(requireNonNull(job.queueOwner()), job.membership().queue(), job.priority(), job.membership().preemptible());
   }
 
-  private void restore(List<Stored> entries) {
+  private void restore(List<Stored> entries, boolean neverPreempts) {
+    if (entries.isEmpty()) {
+      return;
+    }
     Map<String, Values> byUid = new HashMap<>();
     entries.forEach(entry -> entry.pods.forEach(uid -> byUid.put(uid, entry.job)));
     for (QueuePod pod : accounting.allPods()) {
       Values stored = byUid.get(pod.uid());
       if (stored != null) {
-        accounting.setJob(pod.key(), accounting.job(pod).after(stored.asJob(), pod.placed()));
+        accounting.setJob(pod.key(), accounting.job(pod).after(stored.asJob(neverPreempts), pod.placed()));
       }
     }
   }

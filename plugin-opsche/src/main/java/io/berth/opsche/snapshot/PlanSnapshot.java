@@ -184,6 +184,7 @@ public final class PlanSnapshot {
     for (SnapshotPod pod : withMembers()) {
       PodInfo info = pod.info();
       hash = pod.gang() == null ? hash : mix(hash, pod.gangRules());
+      hash = pod.neverPreempts() ? mix(hash, "Never") : hash;
       hash = mix(hash, pod.uid(), pod.node(), pod.pin(), pod.budget(), info.priority(), info.labels(), info.tolerations());
       hash = mix(hash, info.resources().onNode(), info.resources().incoming());
       hash = admittedNodes(pod) == null ? hash : mix(hash, admittedNodes(pod));

@@ -26,6 +26,7 @@ public final class SnapshotPod {
   private final PodDevices devices;
   private final boolean uncheckedVolumes;
   private @Nullable PodGroupInfo gang;
+  private boolean jobNeverPreempts;
   /** The pod's needs beside its requests: one of the node's pods, and attachments of disks. */
   private Resources slots = ONE_POD;
 
@@ -63,6 +64,16 @@ public final class SnapshotPod {
   /** Adds the pod's disks. To be called before the pod is part of a snapshot. */
   public void attach(Resources disks) {
     slots = ONE_POD.plus(disks);
+  }
+
+  /** Notes that the job of this pending pod may evict nothing. To be called before the pod is part of a snapshot. */
+  public void forbidPreemption() {
+    jobNeverPreempts = true;
+  }
+
+  /** Returns whether no pod may lose its place for this one, by the pod's own policy or that of its job's priority class. */
+  public boolean neverPreempts() {
+    return jobNeverPreempts || info.neverPreempts();
   }
 
   /** Returns the pod as the scheduler knows it. */

@@ -41,7 +41,7 @@ final class PendingSearch {
     this.work = work;
     this.repackingSteps = repackingSteps;
     this.thorough = thorough;
-    this.paperObjective = paperObjective && model.pending().noneMatch(pod -> model.pods.get(pod).info().neverPreempts());
+    this.paperObjective = paperObjective && model.pending().noneMatch(pod -> model.pods.get(pod).neverPreempts());
     state = new Assignment(model, work);
     nodes = new OpenNodes(model, state, work);
     chains = new ChainSearch(model, state, work, nodes);
@@ -188,7 +188,7 @@ final class PendingSearch {
     for (int depth = 1; depth <= ChainSearch.MAX_DEPTH; depth++) {
       pass(pods, new Reach(depth, tier, false));
     }
-    List<Integer> preemptors = pods.stream().filter(pod -> !model.pods.get(pod).info().neverPreempts()).toList();
+    List<Integer> preemptors = pods.stream().filter(pod -> !model.pods.get(pod).neverPreempts()).toList();
     for (int depth = 0; tier > 0 && depth <= ChainSearch.MAX_DEPTH; depth++) {
       pass(preemptors, new Reach(depth, tier, true));
     }

@@ -96,7 +96,7 @@ final class RoomSearch {
       return false;
     }
     Model.Protection protection = model.protectedFrom(pod);
-    boolean preempts = !model.pods.get(pod).info().neverPreempts();
+    boolean preempts = !model.pods.get(pod).neverPreempts();
     IntPredicate expendable = other -> evicts && model.tier[other] < tier
         && (model.home[other] == Model.NOWHERE || (preempts && !protection.notEvicted.get(other)));
     IntPredicate movable = other -> model.tier[other] <= tier && !protection.notMoved.get(other);

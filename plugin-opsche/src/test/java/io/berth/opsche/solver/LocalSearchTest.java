@@ -5,11 +5,14 @@ import static io.berth.testkit.Fixtures.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Cancellation;
+import io.berth.framework.model.PodInfo;
 import io.berth.opsche.FakeCluster;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.plan.internal.Verdict;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.testkit.AffinityKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +43,21 @@ class LocalSearchTest {
     assertThat(solve(cluster.problem())).containsExactly("low>", "high>n1");
     assertThat(solve(cluster.put(replica("high", 7).priority(1).preemptionPolicy("Never")).problem())).isEmpty();
     assertThat(solve(cluster.put(replica("high", 7)).problem())).isEmpty();
+  }
+
+  @Test
+  void evictsNothingForAJobWhoseClassNeverPreempts() {
+    cluster.nodes(10).put(replica("low", 6).on("n1"), replica("high", 7).priority(1));
+    long withEvictions = cluster.reader.take().fingerprint();
+    SchedulerServices.of(cluster.handle).queueRules.provide(new QueueRules() {
+      @Override
+      public boolean neverPreempts(PodInfo pod) {
+        return pod.name().equals("high");
+      }
+    });
+
+    assertThat(solve(cluster.problem())).isEmpty();
+    assertThat(cluster.reader.take().fingerprint()).isNotEqualTo(withEvictions);
   }
 
   @Test

@@ -497,6 +497,10 @@ public final class QueueCapacity
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
+    if (cause != EvictionCause.PLAN_MOVE && !preemptor.neverPreempts() && queues.neverPreempts(preemptor)) {
+      // A user's search reads only the pod's own policy.
+      return new PreemptionEligibility.NotEligible("the job's priority class has the preemptionPolicy Never", NAME);
+    }
     PreemptionEligibility delay = mayPreempt(preemptor);
     boolean isAttempt = cause == EvictionCause.RESIZE ? !handle.planning().isInTrial() // a pod with a node shows no stage
         : cause == EvictionCause.PREEMPTION && isInItsCycle(preemptor);
@@ -592,6 +596,6 @@ public final class QueueCapacity
     Membership member = queues.job(pod).membership();
     return Arrays.asList(member.queue(), member.preemptible(), rankOf(pod), pending == null ? null : accounting.demand(pending, ""),
         controllers.isSurge(pod) && controllers.predecessorAmong(queues.planned().leaving(), pod).isEmpty(),
-        limits.delays().olderJobOf(pod).isPresent());
+        limits.delays().olderJobOf(pod).isPresent(), queues.neverPreempts(pod));
   }
 }

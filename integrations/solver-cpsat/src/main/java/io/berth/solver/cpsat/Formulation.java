@@ -42,7 +42,7 @@ final class Formulation {
     var constraints = new Constraints(snapshot);
     rules = constraints.rules();
     members = rules.stream().flatMapToInt(TopologyRule::members).mapToObj(snapshot.pods()::get).collect(Collectors.toSet());
-    nonPreempting = snapshot.pending().stream().filter(pod -> pod.info().neverPreempts()).toList();
+    nonPreempting = snapshot.pending().stream().filter(pod -> pod.neverPreempts()).toList();
     Stream<SnapshotPod> running = snapshot.nodes().stream().filter(problem.goal()::allowsSource).flatMap(node -> node.pods().stream());
     Stream.concat(running, problem.goal().nodes().isEmpty() ? snapshot.pending().stream() : Stream.empty())
         .filter(pod -> pod.pin() == null)

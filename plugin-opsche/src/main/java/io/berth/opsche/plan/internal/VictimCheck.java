@@ -108,7 +108,7 @@ final class VictimCheck {
     if (cause == EvictionCause.PLAN_EVICTION && victim.isNonPreemptible()) {
       return Pods.isSystemPod(victim.info()) ? "it is a system pod" : VictimRules.NON_PREEMPTIBLE;
     }
-    if (cause == EvictionCause.PLAN_EVICTION && winner.info().neverPreempts()) {
+    if (cause == EvictionCause.PLAN_EVICTION && winner.neverPreempts()) {
       return "its preemptionPolicy is Never";
     }
     VictimRules own = rules.computeIfAbsent(List.of(winner, cause), key -> room.victimRules(cause, winner.info()));

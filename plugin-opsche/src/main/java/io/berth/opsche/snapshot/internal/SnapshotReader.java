@@ -240,6 +240,7 @@ public final class SnapshotReader {
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
+    all.stream().filter(pod -> pod.isPending() && queueRules.get().neverPreempts(pod.info())).forEach(SnapshotPod::forbidPreemption);
     var held = new HeldNodes(heldRoom, precedence, nodes);
     var confined = new ConfinedNodes(queueRules.get(), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();

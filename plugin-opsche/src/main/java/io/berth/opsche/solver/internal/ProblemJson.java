@@ -75,7 +75,7 @@ final class ProblemJson {
     PodInfo info = pod.info();
     Pin pin = pod.pin();
     out.put("uid", pod.uid()).put("namespace", info.namespace()).put("name", info.name()).put("workload", ControllerRef.keyOf(info));
-    out.put("priority", info.priority()).put("neverPreempts", info.neverPreempts()).put("node", pod.isPending() ? null : pod.node());
+    out.put("priority", info.priority()).put("neverPreempts", pod.neverPreempts()).put("node", pod.isPending() ? null : pod.node());
     out.put("pin", pin == null ? null : pin.name()).put("budget", pod.budget()).put("moveCost", pod.moveCost());
     out.putPOJO("requests", amounts(pod.requests())).putPOJO("holds", amounts(pod.isPending() ? Resources.EMPTY : pod.holds()));
     out.put("nodeSet", nodeSets.computeIfAbsent(pin == null ? constraints.allowedNodes(pod) : new BitSet(), set -> nodeSets.size()));

@@ -24,6 +24,7 @@ public final class PendingJob {
   private final @Nullable PodGroupState gang;
   private final Membership membership;
   private final int priority;
+  private final boolean neverPreempts;
   private final QueueAmounts demand;
   private final boolean sharesClaims;
   private final boolean dependsOnNodes;
@@ -38,7 +39,7 @@ public final class PendingJob {
    *
    * @param spec the gang, or else the {@link PodShape}
    */
-  public record Shape(String queue, boolean preemptible, int priority, QueueAmounts demand, Object spec) {}
+  public record Shape(String queue, boolean preemptible, int priority, boolean neverPreempts, QueueAmounts demand, Object spec) {}
 
   PendingJob(List<PodInfo> core, List<PodInfo> members, @Nullable PodGroupState gang, SchedulerQueues queues) {
     this.core = core;
@@ -46,6 +47,7 @@ public final class PendingJob {
     this.gang = gang;
     membership = queues.job(core.get(0)).membership();
     priority = members.stream().mapToInt(queues::priority).max().orElseThrow();
+    neverPreempts = core.stream().anyMatch(queues::neverPreempts);
     demand = queues.demandOf(core);
     sharesClaims = members.stream().anyMatch(pod -> NodeNeeds.namedClaims(pod).findAny().isPresent());
     dependsOnNodes =
@@ -102,8 +104,8 @@ public final class PendingJob {
 
   public Shape shape() {
     if (shape == null) {
-      shape =
-          new Shape(membership.queue(), membership.preemptible(), priority, demand, gang != null ? gang : PodShape.of(core.get(0).pod()));
+      shape = new Shape(membership.queue(), membership.preemptible(), priority, neverPreempts, demand,
+          gang != null ? gang : PodShape.of(core.get(0).pod()));
     }
     return shape;
   }

@@ -361,6 +361,12 @@ public final class SchedulerQueues implements QueueListener {
     return ranks.of(pod).priority();
   }
 
+  /** Returns whether the pod's spec forbids it to evict, or the class that gives it {@linkplain JobRanks#of its job's priority} does. */
+  public boolean neverPreempts(PodInfo pod) {
+    QueuePod counted = pod.isSystemCritical() || profileOf(pod) == null ? null : counted(pod);
+    return pod.neverPreempts() || (counted != null && accounting.job(counted).classNeverPreempts());
+  }
+
   /** Returns whether queues charge or hold the latest version of a pod. */
   public boolean usesQueues(PodInfo pod) {
     Charge<QueuePod> known = books.charge(pod.uid());

@@ -373,7 +373,7 @@ public final class MinResources {
 
   /** Returns the requests of the pods that members like this one may preempt, or reclaim from other queues. */
   private BigInteger evictable(ResourceName name, PodInfo pod, Resources needed, UsableNodes nodes) {
-    if (pod.neverPreempts()) {
+    if (queueRules.get().neverPreempts(pod)) {
       return BigInteger.ZERO;
     }
     VictimRules preemption = handle.room().victimRules(EvictionCause.PREEMPTION, pod);

@@ -165,7 +165,7 @@ public final class LimitPreemption implements QueueListener {
 
   /** Reports that a queue holds the pod, or may hold it on some nodes, or that an obstacle to its preemption has gone. */
   public void blocked(PodInfo pod) {
-    if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
+    if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) { // the policy of its job's class can change while it waits
       if (!waiting.add(pod.key())) {
         changed();
       }
@@ -175,7 +175,7 @@ public final class LimitPreemption implements QueueListener {
   }
 
   public boolean hasVictims(PodInfo pod) {
-    return profiles.contains(pod.schedulerName()) && !pod.neverPreempts()
+    return profiles.contains(pod.schedulerName()) && !queues.neverPreempts(pod)
         && queues.placed().hasBelow(queues.job(pod).membership().queue(), queues.priority(pod));
   }
 
@@ -247,7 +247,7 @@ public final class LimitPreemption implements QueueListener {
   private void serve(PodInfo pod, StepBudget steps, RuleRefusals.Reasons reasons) {
     remedies.fitAlternatives(pod);
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
+    if (job == null || job.core().stream().anyMatch(queues::neverPreempts)
         || !(isBlocked(job, pod, steps) || isBlockedFromLarger(job, pod, steps))) {
       return;
     }

@@ -23,6 +23,11 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
   }
 
   @Override
+  public boolean neverPreempts(PodInfo pod) {
+    return queues.neverPreempts(pod);
+  }
+
+  @Override
   public Optional<QueueSearch> searchFor(PodInfo preemptor) {
     return queues.profileOf(preemptor) != null && queues.usesQueues(preemptor) ? Optional.of(remedies.preemption()) : Optional.empty();
   }

@@ -44,7 +44,7 @@ public final class NewReclaimers {
   /** Notes a pod that asks for a reclaim for the first time. */
   void asks(PodInfo pod) {
     String queue = queues.job(pod).membership().queue();
-    if (!byQueue.containsKey(queue) && pod.nodeName().isEmpty() && !pod.neverPreempts() && standingOf(pod).ownsAnyLevel()) {
+    if (!byQueue.containsKey(queue) && pod.nodeName().isEmpty() && !queues.neverPreempts(pod) && standingOf(pod).ownsAnyLevel()) {
       byQueue.put(queue, pod);
     }
   }

@@ -246,7 +246,7 @@ final class ReclaimAttempt {
   /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
   private boolean mayPreempt(PodInfo lowest) {
     return !job.isResize() && queues.placed().hasBelow(job.queue().name(), queues.priority(lowest))
-        && (lifted.rulesOfJob || (!lowest.neverPreempts() && job.core().stream().anyMatch(shared.backlog::hasTriedToPreempt)))
+        && (lifted.rulesOfJob || (!queues.neverPreempts(lowest) && job.core().stream().anyMatch(shared.backlog::hasTriedToPreempt)))
         && (shared.limits.preemption().hasVictims(lowest)
             || shared.limits.gangs().blockOf(lowest, requireNonNull(queues.counted(lowest))) == null);
   }
@@ -289,7 +289,7 @@ final class ReclaimAttempt {
     if (lifted.rulesOfJob) {
       return null;
     }
-    if (member.neverPreempts()) {
+    if (queues.neverPreempts(member)) {
       return ReclaimRefusals.NEVER_PREEMPTS;
     }
     if (job.isResize() && queues.planned().isLeaving(member)) {

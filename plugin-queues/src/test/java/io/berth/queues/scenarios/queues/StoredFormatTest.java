@@ -55,7 +55,8 @@ final class StoredFormatTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
-    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs"})
+    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs",
+    "nonPreemptingJobs"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -74,6 +75,8 @@ final class StoredFormatTest {
           "queues": ["guest"], "lostQueues": [{"queue": "q", "until": "TIME"}],
           "jobs": [{"pods": ["u"], "job": {"queue": "q", "priority": 1, "preemptible": true,
             "owner": {"apiVersion": "batch/v1", "kind": "Job", "namespace": "n", "name": "j", "uid": "u"}}}],
+          "nonPreemptingJobs": [{"pods": ["v"], "job": {"queue": "q", "priority": 1, "preemptible": true,
+            "owner": {"apiVersion": "batch/v1", "kind": "Job", "namespace": "n", "name": "k", "uid": "v"}}}],
           "usage": [{"pool": "", "start": "TIME", "capacity": [8, 8, 8], "used": {"guest": [0, 0, 2]}}],
           "evictions": [{"heir": "u", "past": {"workload": "w", "victim": "v", "evicted": "TIME", "since": "TIME",
             "reclaims": {"times": 1, "first": "TIME"}}}],

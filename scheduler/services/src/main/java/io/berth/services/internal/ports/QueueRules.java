@@ -29,6 +29,11 @@ public interface QueueRules {
     return AlternativeRules.NONE;
   }
 
+  /** Returns whether no pod may be evicted for this one. The job of a queue also has the policy of the class that gives it its priority. */
+  default boolean neverPreempts(PodInfo pod) {
+    return pod.neverPreempts();
+  }
+
   /** Returns the search for victims if the preemptor has a queue. Any other pod gets upstream's victims. */
   default Optional<QueueSearch> searchFor(PodInfo preemptor) {
     return Optional.empty();
