@@ -53,7 +53,7 @@ final class HoldChecks {
     return (isClosed && !PodStates.isSystemCritical(pod.pod())) || (!room.holdsAgainstAll() && pod.priority() <= heldUpTo(room, winner));
   }
 
-  /** A profile without QueueCapacity observes no bound, although its pods are charged to the queue that they name. */
+  /** A profile without QueueCapacity has no bounds for a pod whose queue is missing, so its pods may pass room that is held above it. */
   static boolean passesBounds(World world, PodInfo pod, String lack) {
     return isOfQueue(lack) && !PodStates.isServedBy(world, pod.pod(), QueueCapacity.NAME);
   }

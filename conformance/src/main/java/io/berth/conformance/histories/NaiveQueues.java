@@ -64,6 +64,10 @@ final class NaiveQueues {
     return NaiveShares.RESOURCES.stream().flatMap(resource -> Stream.ofNullable(excess(pod, resource))).findFirst().orElse(null);
   }
 
+  boolean hasExistingQueue(Pod pod) {
+    return queues.containsKey(queueOf(pod));
+  }
+
   private boolean hasUsableQueue(Pod pod) {
     String leaf = queueOf(pod);
     return !path(leaf).isEmpty() && queues.values().stream().noneMatch(queue -> leaf.equals(queue.parentQueue()));

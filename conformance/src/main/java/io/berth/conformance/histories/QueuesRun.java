@@ -210,17 +210,18 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     if (isHeldAgainstHigherPriority(question)) {
       return "the room may be held for a job of a higher class";
     }
-    if (!isChecked(question.pod())) {
+    NaiveQueues queues = queuesOf(question);
+    boolean isChecked = isChecked(question.pod());
+    if (!isChecked && !queues.hasExistingQueue(question.pod())) { // a profile without queues observes only their bounds
       return null;
     }
-    NaiveQueues queues = queuesOf(question);
-    if (!PodStates.hasNode(question.pod()) && queues.isOutsideItsPool(question.pod(), question.node())) {
+    if (isChecked && !PodStates.hasNode(question.pod()) && queues.isOutsideItsPool(question.pod(), question.node())) {
       return "the node is in another pool";
     }
     if (question.surely() && queues.isChargeUncertain(question.pod())) {
       return "devices may count for more before they are allocated";
     }
-    return protects(queues, question) ? "a victim is protected by its queue" : queues.objection(question.pod());
+    return isChecked && protects(queues, question) ? "a victim is protected by its queue" : queues.objection(question.pod());
   }
 
   @Override
@@ -252,7 +253,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     List<PodInfo> reserved = Stream.concat(question.seen().chosen().stream(), question.beside().stream()).toList();
     var queues = new NaiveQueues(question.seen(), reserved, requireNonNull(reader));
     queues.remove(question.gone());
-    return isChecked(question.pod()) ? queues.objection(question.pod()) : null;
+    return isChecked(question.pod()) || queues.hasExistingQueue(question.pod()) ? queues.objection(question.pod()) : null;
   }
 
   /** The pod's queues are judged by the least that they can be charged, and the job's by the most. */

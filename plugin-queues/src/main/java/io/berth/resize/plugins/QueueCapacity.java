@@ -46,6 +46,7 @@ import io.berth.queues.internal.backfill.TurnsSetup;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.queues.internal.limits.BlockedByLimits;
+import io.berth.queues.internal.limits.ChargeByNode;
 import io.berth.queues.internal.limits.Limits;
 import io.berth.queues.internal.reasons.BlockMessages;
 import io.berth.queues.internal.reasons.PlacementSurvey;
@@ -67,9 +68,7 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PoolRule;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.PodControllers;
 import java.time.Duration;
 import java.util.Arrays;
@@ -78,7 +77,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +138,7 @@ public final class QueueCapacity
   private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
-  private final Supplier<DeviceRules> deviceRules;
+  private final ChargeByNode chargeByNode;
   private boolean preEnqueueEnabled;
 
   /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its charge depends on the node. */
@@ -200,7 +198,7 @@ public final class QueueCapacity
     this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
-    this.deviceRules = services.deviceRules;
+    this.chargeByNode = new ChargeByNode(handle);
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
@@ -407,8 +405,7 @@ public final class QueueCapacity
 
   /** A pod that is resized stays on its node, in any pool. */
   private NodeChecks nodeChecks(PodInfo pod, @Nullable QueuePod pending) {
-    boolean dependsOnNode =
-        pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || deviceRules.get().isSizedByNode(pod));
+    boolean dependsOnNode = pending != null && !queues.ignoresBounds() && chargeByNode.appliesTo(pod, pending);
     return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod), sharedGpus.concerns(pod) || dependsOnNode);
   }
 
@@ -434,8 +431,8 @@ public final class QueueCapacity
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
-    if (pending != null && state.find(SizeByNode.KEY) != null) {
-      pending = QueuePod.of(SizeByNode.inFilter(state, pod, node));
+    if (pending != null) {
+      pending = ChargeByNode.inFilter(state, pod, pending, node);
     }
     Block block = pending == null || queues.ignoresBounds() ? null : capacity.blockOf(pending, node.name());
     if (block == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {

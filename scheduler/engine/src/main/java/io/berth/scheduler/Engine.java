@@ -105,12 +105,14 @@ final class Engine {
     options = builder.options;
     onOwnThreadInRealTime = builder.schedulingExecutor == null && parts.timers() instanceof RealTime;
     List<ProfileHandle> handles = new ArrayList<>();
+    List<Created> created = new ArrayList<>();
     for (Profile profile : builder.profiles.values()) {
       var roomHandle = new ProfileHandle(profile.schedulerName(), "RoomService", parts);
       parts.roomHandles().put(profile.schedulerName(), roomHandle);
       handles.add(roomHandle);
-      handles.addAll(load(profile));
+      created.add(create(profile));
     }
+    created.forEach(each -> handles.addAll(load(each))); // only now is it known whether any profile has queues
     services.held.createTurnGiver();
     if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS)) {
       services.rules.update(rules -> rules.withEqualPodsFollowingFrom(SchedulingRules.LONG_QUEUE));
@@ -167,12 +169,24 @@ final class Engine {
     parts.thread().onLostTask(parts.health()::taskLost);
   }
 
-  /** Creates the profile's plugins and the stores that they read; returns the plugins' handles. */
-  private Collection<ProfileHandle> load(Profile profile) {
-    String name = profile.schedulerName();
+  /** The plugins that a profile enables, and their handles by name. */
+  private record Created(Profile profile, ProfilePlugins plugins, Map<String, ProfileHandle> handles) {}
+
+  private Created create(Profile profile) {
     Map<String, ProfileHandle> handles = new LinkedHashMap<>();
-    profile.plugins().forEach(plugin -> handles.put(plugin.name(), new ProfileHandle(name, plugin.name(), parts)));
-    ProfilePlugins plugins = withPodGroups(profile, ProfilePlugins.load(profile, handles::get, parts.lifecycle()::add), handles);
+    profile.plugins().forEach(plugin -> handles.put(plugin.name(), new ProfileHandle(profile.schedulerName(), plugin.name(), parts)));
+    return new Created(profile, ProfilePlugins.load(profile, handles::get, parts.lifecycle()::add), handles);
+  }
+
+  /** Adds the scheduler's own plugins to a profile, and opens the stores that its plugins read; returns the plugins' handles. */
+  private Collection<ProfileHandle> load(Created created) {
+    Profile profile = created.profile;
+    String name = profile.schedulerName();
+    Map<String, ProfileHandle> handles = created.handles;
+    Function<String, Handle> handleOf = plugin -> handles.computeIfAbsent(plugin, _ -> new ProfileHandle(name, plugin, parts));
+    ProfilePlugins bounded =
+        services.queueRules.get().boundsFor(name, handleOf).map(bounds -> created.plugins.with(profile, bounds)).orElse(created.plugins);
+    ProfilePlugins plugins = withPodGroups(profile, bounded, handleOf);
     plugins.all().forEach(parts.lifecycle()::add);
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
@@ -188,9 +202,7 @@ final class Engine {
   }
 
   /** Adds upstream's source of pod groups if its gate is on, and the engine's plugin for members if there is any source. */
-  private ProfilePlugins withPodGroups(Profile profile, ProfilePlugins loaded, Map<String, ProfileHandle> handles) {
-    Function<String, Handle> handleOf =
-        plugin -> handles.computeIfAbsent(plugin, name -> new ProfileHandle(profile.schedulerName(), name, parts));
+  private ProfilePlugins withPodGroups(Profile profile, ProfilePlugins loaded, Function<String, Handle> handleOf) {
     ProfilePlugins plugins = parts.featureGates().enabled(FeatureGates.GENERIC_WORKLOAD)
         ? loaded.with(profile, new UpstreamPodGroups(handleOf.apply(UpstreamPodGroups.NAME)))
         : loaded;

@@ -341,6 +341,11 @@ public final class SchedulerQueues implements QueueListener {
     return handle.featureGates();
   }
 
+  /** Returns whether the profile with this scheduler name enables {@code QueueCapacity}. */
+  public boolean hasProfile(String name) {
+    return checkedProfiles.containsKey(name);
+  }
+
   /** Returns the handle of the pod's profile, or {@code null} if that does not enable {@code QueueCapacity}. */
   public @Nullable Handle profileOf(PodInfo pod) {
     return checkedProfiles.get(pod.schedulerName());

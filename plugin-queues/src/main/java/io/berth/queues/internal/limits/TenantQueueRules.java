@@ -1,6 +1,9 @@
 package io.berth.queues.internal.limits;
 
+import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
 import io.berth.framework.model.PodInfo;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.services.internal.ports.AlternativeRules;
 import io.berth.services.internal.ports.PoolRule;
@@ -8,10 +11,15 @@ import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The answers of one scheduler's queues to the other modules. */
 record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreemption atLimit) implements QueueRules {
+  private static final Logger LOG = LoggerFactory.getLogger(TenantQueueRules.class);
+
   @Override
   public @Nullable PoolRule nodePoolOf(PodInfo pod) {
     return queues.nodePoolOf(pod);
@@ -30,6 +38,18 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
   @Override
   public Optional<QueueSearch> searchFor(PodInfo preemptor) {
     return queues.profileOf(preemptor) != null && queues.usesQueues(preemptor) ? Optional.of(remedies.preemption()) : Optional.empty();
+  }
+
+  @Override
+  public Optional<Plugin> boundsFor(String profile, Function<String, Handle> handleOfPlugin) {
+    if (queues.hasProfile(profile)) {
+      return Optional.empty();
+    }
+    Handle handle = handleOfPlugin.apply(PluginNames.QUEUE_CAPACITY);
+    LOG.warn("Profile {} has no queues, but another profile has. Its pods obey the limits and quotas of the queues that they name, but"
+        + " need no queue, and may preempt any team's pods. If tenants can choose this profile, enable {} in it too.", profile,
+        PluginNames.QUEUE_CAPACITY);
+    return Optional.of(new BoundsInOtherProfile(handle, queues, Limits.of(handle)));
   }
 
   @Override

@@ -210,7 +210,8 @@ public final class Backlog implements Remedies.Reclaiming {
     servedAt = handle.timers().now();
     changedSinceServed = !served.isEmpty() && (changedSinceServed || shared.ticker.requests() != requestsAtPause);
     addLastTried();
-    shared.limits.blocked().blockedByAncestors().forEach(this::entry);
+    shared.limits.blocked().blockedByAncestors().stream().filter(pod -> shared.profiles.containsKey(pod.schedulerName()))
+        .forEach(this::entry);
     if (served.isEmpty()) {
       shared.reclaimers.clear();
     }

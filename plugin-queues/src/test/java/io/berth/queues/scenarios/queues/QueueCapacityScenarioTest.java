@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.RequestRule;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -83,26 +82,6 @@ final class QueueCapacityScenarioTest {
         .after(A_WHILE)
         .then(stage -> assertThat(condition(stage, "b", "PodScheduled")).startsWith("True").doesNotContain("limit"))
         .run();
-  }
-
-  @Test
-  void aProfileWithoutThePluginObservesNoBound() {
-    var time = new FakeTimers();
-    InMemoryCluster cluster = InMemoryCluster.builder(time, time).build();
-    cluster.register(KaiQueue.KIND);
-    cluster.register(KaiPodGroup.KIND);
-    cluster.create(KaiQueue.of("q", "").withLimit("cpu", 1000));
-    cluster.create(node("n").cpu("8").obj());
-    List.of("queued", "plain")
-        .forEach(name -> cluster.create(pod(name).schedulerName(name).label("kai.scheduler/queue", "q").cpu("2").obj()));
-    var queued = DefaultProfile.builder("queued").enable(QueueCapacity.NAME, QueueCapacity.factory()).build();
-    try (Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(queued).profile(DefaultProfile.builder("plain").build())
-        .singleThreaded(time, time).build()) {
-      scheduler.start();
-      time.run();
-    }
-    assertThat(cluster.list(ResourceKind.PODS)).filteredOn(pod -> pod.getSpec().getNodeName() != null)
-        .extracting(pod -> pod.getMetadata().getName()).containsExactly("plain");
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulations of a node with eight CPUs, whose driver offers six of them as one device. */
 class ClaimedCpusScenarioTest {
@@ -101,5 +103,18 @@ class ClaimedCpusScenarioTest {
         .simulate(GATE, "--config=../examples/config/gpu-autoscaled.yaml", "--until=10m");
 
     assertThat(ran.out()).contains("too little left of its limit").doesNotContain("limit is held");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"teams, 1, true", "teams, 2, false", "plain, 1, true", "plain, 2, false"})
+  void theCpusOfAClaimCountAgainstTheLimitInEveryProfile(String profile, int cpus, boolean starts) throws IOException {
+    Path config = Files.writeString(folder.resolve("config.yaml"), """
+        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration,
+         profiles: [{schedulerName: plain}, {schedulerName: teams, plugins: {multiPoint: {enabled: [{name: GpuCluster}]}}}]}""");
+    Ran ran =
+        cluster().add(pod("pinned", cpus, "schedulerName: " + profile + ", resourceClaims: [{name: s, resourceClaimName: socket}]", ""))
+            .simulate(GATE, "--config=" + config, "--until=1m");
+
+    assertThat(ran.out()).contains(starts ? "1 placed, 0 pending" : "0 placed, 1 pending");
   }
 }

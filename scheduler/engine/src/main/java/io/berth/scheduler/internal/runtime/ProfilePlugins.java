@@ -117,7 +117,7 @@ public final class ProfilePlugins {
   public ProfilePlugins with(Profile profile, Plugin builtIn) {
     Map<String, Plugin> more = new LinkedHashMap<>(byName);
     if (more.putIfAbsent(builtIn.name(), builtIn) != null || !profile.enabledAt(ExtensionPoint.PRE_ENQUEUE, builtIn.name())) {
-      throw new IllegalArgumentException("profile " + profile.schedulerName() + ": pod groups need the scheduler's own plugin "
+      throw new IllegalArgumentException("profile " + profile.schedulerName() + ": pod groups or queues need the scheduler's own plugin "
           + builtIn.name() + "; do not disable it, and give your plugins other names");
     }
     Profile.Builder extended = profile.toBuilder();

@@ -1,5 +1,7 @@
 package io.berth.services.internal.ports;
 
+import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
@@ -8,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,16 @@ public interface QueueRules {
 
   /** Returns the search for victims if the preemptor has a queue. Any other pod gets upstream's victims. */
   default Optional<QueueSearch> searchFor(PodInfo preemptor) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the plugin that keeps the pods of a profile without queues within the bounds of the queues that they name. It is empty for a
+   * profile with queues. The engine calls this once for each profile, when the plugins of all profiles exist.
+   *
+   * @param handleOfPlugin returns the profile's handle for a plugin of the given name
+   */
+  default Optional<Plugin> boundsFor(String profile, Function<String, Handle> handleOfPlugin) {
     return Optional.empty();
   }
 
