@@ -120,10 +120,10 @@ public final class NodeWaits {
     return queues.savesWork() && (queues.outages().areAnyAwaited() || deadlineForStartingNodes(pod).isPresent()) && hasTimeLeft(pod);
   }
 
-  /** A fit check cannot wait. */
+  /** A fit check cannot wait. Only a new job waits for starting nodes, so its age limits that wait. */
   private boolean hasTimeLeft(PodInfo pod) {
     Instant now = handle.timers().now();
-    return !handle.planning().isInTrial() && allowance.deadlineOf(pod, now).isAfter(now);
+    return !handle.planning().isInTrial() && allowance.deadlineForOutages(pod, now).isAfter(now);
   }
 
   private Optional<Instant> deadlineForStartingNodes(PodInfo pod) {
@@ -340,7 +340,7 @@ public final class NodeWaits {
 
   /** Returns when the first of these nodes is given up, or the pod's time is up. Without nodes, there is no wait. */
   private Optional<Instant> endOfWait(PodInfo pod, List<String> nodes, Function<String, Optional<Instant>> ends) {
-    Instant deadline = allowance.deadlineOf(pod, handle.timers().now());
+    Instant deadline = allowance.deadlineForOutages(pod, handle.timers().now());
     return nodes.stream().flatMap(node -> ends.apply(node).stream()).min(Comparator.naturalOrder())
         .map(end -> Collections.min(List.of(end, deadline)));
   }
@@ -355,7 +355,10 @@ public final class NodeWaits {
   boolean hasTimeFor(PodInfo pod, Refusal wait) {
     Instant now = handle.timers().now();
     Instant end = requireNonNull(wait.until());
-    return now.isBefore(end) && !end.isAfter(allowance.deadlineOf(pod, now));
+    Instant deadline =
+        PreemptionRefusals.awaitsReturn(wait) ? allowance.deadlineForOutages(pod, now)
+            : allowance.deadlineOf(pod, now, WaitAllowance.IN_ALL);
+    return now.isBefore(end) && !end.isAfter(deadline);
   }
 
   /** Must be called for each refusal that makes a job wait for nodes or for {@link CheaperVictims}. */

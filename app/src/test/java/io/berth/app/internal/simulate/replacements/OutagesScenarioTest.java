@@ -227,6 +227,38 @@ class OutagesScenarioTest {
     assertThat(outcome.starts("mine")).containsExactly(start);
   }
 
+  /** The job {@code mine} waits until second 1320 for the minimum run time of {@code young} on n1. */
+  private static GpuStory awaitingCheaperVictim(Outage outage) {
+    return besideIdleNodes(outage, 1).at("20m", job("young", "students", 8)).at("20m5s", job("mine", "research", 8));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CORDON, 1310, 1340", "CORDON, 1315, 1330", "DRA_DRIVER, 1315, 1330", "UNREACHABLE, 1310, 1420"})
+  void anOutageAtTheEndOfAWaitForCheaperVictimsCostsNoLongJob(Outage outage, int from, int back) throws IOException {
+    GpuOutcome outcome = play(outage.of("n1", from + "s", back + "s", awaitingCheaperVictim(outage)));
+
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+    assertThat(outcome.seconds("bound", "mine")).singleElement().satisfies(start -> assertThat(start).isBetween(back, back + 35));
+  }
+
+  @Test
+  void aLateOutageThatLastsDelaysTheJobByTwoMinutes() throws IOException {
+    GpuOutcome outcome = play(awaitingCheaperVictim(Outage.CORDON).step("1310s", "cordon: n1").taint("1400s", "n1", "upgrade"));
+
+    assertThat(outcome.seconds("preempted", "guest")).singleElement().satisfies(second -> assertThat(second).isBetween(1429, 1432));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 16})
+  void aPreemptorOutlastsALateOutageToo(int limit) throws IOException {
+    GpuStory story = Outage.CORDON.nodes(2).queue("vision", 16, limit, "").at("0s", job("old", "vision", 8).on("n0"))
+        .at("20m", job("young", "vision", 8)).at("20m5s", job("mine", "vision", 8).priority("urgent"));
+    GpuOutcome outcome = play(Outage.CORDON.of("n1", "1310s", "1340s", story));
+
+    assertThat(outcome.minutes("preempted", "old")).isEmpty();
+    assertThat(outcome.starts("mine")).containsExactly(22);
+  }
+
   /** The urgent job stays within its share only without both minor jobs, and the one on n1 would start again at once. */
   @ParameterizedTest
   @CsvSource({"21m, 0", "25m, 1"})

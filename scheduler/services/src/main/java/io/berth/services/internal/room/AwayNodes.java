@@ -139,7 +139,7 @@ public final class AwayNodes {
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
     Instant lostAt = known != null ? known.lostAt
-        : Collections.min(List.of(now.plus(allowance.forOneNode()), allowance.deadlineOfWinner(slot.pod(), now)));
+        : Collections.min(List.of(now.plus(allowance.forOneNode()), allowance.deadlineForOutages(slot.pod(), now)));
     boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
     away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
     if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request

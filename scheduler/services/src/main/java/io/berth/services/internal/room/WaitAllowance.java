@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 
 /**
  * The two minutes for which a pending pod may wait, in all, in order to spare victims: for nodes that are away or starting, and for cheaper
- * victims. A wait for an autoscaler counts too, but has a length of its own. Once the pod has won room, only its waits for nodes that were
- * away count, since giving that room up would make an eviction vain.
+ * victims. A wait for an autoscaler counts too, but has a length of its own. A wait for a node that is away is limited only by the pod's
+ * earlier waits of that kind, before or after it has won room. Otherwise an outage of seconds at the end of another wait would cost a long
+ * job, or make an eviction vain.
  *
  * <p>For example, a job waits 90 s for an idle node, which stays cordoned. It then evicts on another node, whose driver restarts. Its
  * request waits 30 s for that node. Had it waited for cheaper victims instead, the request would wait two minutes.
@@ -65,18 +66,13 @@ public final class WaitAllowance {
     return rules.get().has(SchedulerRule.SPENDS_ALLOWANCE_ON_ONE_NODE) ? IN_ALL : FOR_ONE_NODE;
   }
 
-  /** Returns when the pod's time is up if it waits from now on. */
-  public Instant deadlineOf(PodInfo pod, Instant now) {
-    return deadlineOf(pod, now, IN_ALL);
-  }
-
-  /** As the method above, for a wait that may last until the pod has waited this long in all. */
+  /** Returns when the pod will have waited this long in all, if it waits from now on. */
   public Instant deadlineOf(PodInfo pod, Instant now, Duration inAll) {
     return endOf(inAll.minus(spentBy(pod, now)), now);
   }
 
-  /** Returns when a pod that has won room gives up a node that is away, if it waits from now on. */
-  Instant deadlineOfWinner(PodInfo pod, Instant now) {
+  /** Returns when the pod gives up the nodes that are away, if it waits from now on. */
+  public Instant deadlineForOutages(PodInfo pod, Instant now) {
     return endOf(IN_ALL.minus(waitOf(pod).spentOnOutagesBy(now)), now);
   }
 
