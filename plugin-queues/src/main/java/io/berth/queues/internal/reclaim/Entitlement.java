@@ -30,7 +30,10 @@ final class Entitlement {
   /** The victims that free quota. */
   enum Scope {
     NONE,
-    /** Those of the other teams in the job's departments. So a team's quota also holds while its sibling's loan fills their parent's. */
+    /**
+     * Those of the other teams in the job's departments. So a team's quota also holds while its sibling's loan fills their parent's. For a
+     * team within its quota, it is enough that they could be evicted; see {@link ReclaimRule}.
+     */
     SIBLINGS,
     /** The lower priorities of the job's own queue, and with {@code leastLostWork} those of the siblings. */
     OWN_QUEUE
@@ -72,10 +75,10 @@ final class Entitlement {
     return countsSiblings() && leaf.path().stream().anyMatch(own.path()::contains);
   }
 
-  /** Returns whether the job's own queue would stay within its quota with this demand, if it used so much less. */
-  boolean fitsOwnQuota(QueueAmounts freed, QueueAmounts ofJob) {
-    QueueAmounts used = usage.apply(job.queue().name()).allocated().plus(ofJob).minus(freed);
-    return QuotaStanding.borrowedBy(job.queue().queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
+  /** Returns whether a queue of the job's path would stay within its quota with this demand, if it used so much less. */
+  boolean fitsQuotaOf(QueueShare level, QueueAmounts freed, QueueAmounts ofJob) {
+    QueueAmounts used = usage.apply(level.name()).allocated().plus(ofJob).minus(freed);
+    return QuotaStanding.borrowedBy(level.queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
   }
 
   /** Returns the rules before any victim. */

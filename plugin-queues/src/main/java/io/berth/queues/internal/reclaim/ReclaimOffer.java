@@ -163,10 +163,15 @@ final class ReclaimOffer {
 
   /** Returns all units that the job may get, without their prices for it. */
   Stream<PricedUnit> obtainable() {
-    return Stream.concat(unprotected.values().stream().flatMap(List::stream), yielding.stream());
+    return Stream.concat(unprotected(), yielding.stream());
   }
 
-  /** Returns the units without any protection. */
+  /** Returns those of them without any protection. */
+  Stream<PricedUnit> unprotected() {
+    return unprotected.values().stream().flatMap(List::stream);
+  }
+
+  /** Returns the units without any protection, at their prices for the job. */
   List<PricedUnit> units() {
     List<PricedUnit> all = new ArrayList<>();
     unprotected.forEach((queue, units) -> all.addAll(

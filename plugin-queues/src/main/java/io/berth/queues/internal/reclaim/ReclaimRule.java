@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  * the first. It may not give jobs of four and eight.
  */
 final class ReclaimRule implements VictimRule {
+  private static final Comparator<PricedUnit> SMALLEST_FIRST =
+      Comparator.comparingDouble((PricedUnit unit) -> unit.size(QueueResource.GPU))
+          .thenComparingDouble(unit -> unit.size(QueueResource.CPU));
+
   private final SharedFairShare shared;
   private final ReclaimableUnits givers;
   private final Entitlement entitlement;
@@ -55,6 +59,7 @@ final class ReclaimRule implements VictimRule {
   private final Map<String, Boolean> freesQuota = new HashMap<>();
   private final RefusingPlugins refusers;
   private final StepBudget steps;
+  private @Nullable VictimSet evictableSiblings;
 
   /**
    * Creates the rule.
@@ -170,12 +175,53 @@ final class ReclaimRule implements VictimRule {
     if (foreign.isEmpty() && entitlement.preempts()) {
       return true;
     }
-    ReclaimCheck check = entitlement.checkWithout(level -> freedIn(level, victims).minus(restarting), demand);
+    ReclaimCheck check = checkWithout(victims, restarting, demand);
     if (check.excess() != null || !foreign.stream().allMatch(queue -> queueMayGive(check, queue, victims))) {
       return false;
     }
     List<QueueShare> levels = foreign.stream().flatMap(queue -> givers.shareOf(queue).path().stream()).distinct().toList();
     return check.withTaken(levels, level -> ShareAmounts.of(victims.releasedIn(level.name()).minus(freedIn(level, victims)))).isBalanced();
+  }
+
+  /**
+   * Returns the rules once these victims have gone, and some of the job's own queue have started again.
+   *
+   * <p>If a queue stays within its quota, the jobs that it could evict from its siblings do not count against their parent's. Evicting one
+   * only for that quota would gain nothing: its room is not needed, so it would start again there.
+   */
+  private ReclaimCheck checkWithout(VictimSet victims, QueueAmounts restarting, QueueAmounts demand) {
+    Map<QueueShare, QueueAmounts> freed = new HashMap<>();
+    QueueShare child = own;
+    QueueAmounts sum = freedIn(own, victims).minus(restarting);
+    freed.put(own, sum);
+    for (QueueShare parent : own.path().subList(1, own.path().size())) {
+      QueueAmounts ofSiblings = freedIn(parent, victims).minus(freedIn(child, victims));
+      if (entitlement.countsOnSiblings() && entitlement.fitsQuotaOf(child, sum, demand)) {
+        QueueAmounts evictable = evictableSiblings().releasedIn(parent.name()).minus(evictableSiblings().releasedIn(child.name()));
+        ofSiblings = ShareAmounts.of(ofSiblings).isWithin(ShareAmounts.of(evictable)) ? evictable : ofSiblings;
+      }
+      sum = sum.plus(ofSiblings);
+      freed.put(parent, sum);
+      child = parent;
+    }
+    return entitlement.checkWithout(level -> requireNonNull(freed.get(level)), demand);
+  }
+
+  /** Returns jobs that the siblings may give together. Those within a sibling's own quota could never go, so they free nothing. */
+  private VictimSet evictableSiblings() {
+    if (evictableSiblings == null) {
+      var evictable = new VictimSet(givers.inventory);
+      List<PricedUnit> units = offer.unprotected().filter(this::freesQuota).filter(this::mayEvict).sorted(SMALLEST_FIRST).toList();
+      for (PricedUnit unit : units) {
+        evictable.add(unit);
+        if (!mayGive(evictable, unit)) {
+          evictable.remove(unit);
+        }
+      }
+      steps.spend(units.size());
+      evictableSiblings = evictable;
+    }
+    return evictableSiblings;
   }
 
   /** Returns the quota that the victims free in a queue of the job's path. */
@@ -225,10 +271,10 @@ final class ReclaimRule implements VictimRule {
    * four A100s in place of two H100s.
    */
   private boolean isCoveredByQuotas(VictimSet victims, QueueAmounts restarting, QueueAmounts onNodes) {
-    if (!shared.args.savesWork() || !entitlement.fitsOwnQuota(freedIn(own, victims).minus(restarting), onNodes)) {
+    if (!shared.args.savesWork() || !entitlement.fitsQuotaOf(own, freedIn(own, victims).minus(restarting), onNodes)) {
       return false;
     }
-    ReclaimCheck check = entitlement.checkWithout(level -> freedIn(level, victims).minus(restarting), onNodes);
+    ReclaimCheck check = checkWithout(victims, restarting, onNodes);
     return victims.queues().stream().filter(queue -> !queue.equals(own.name())).map(givers::shareOf).noneMatch(check::isLoanFrom);
   }
 
@@ -264,11 +310,10 @@ final class ReclaimRule implements VictimRule {
   /** Returns the pods of an allowed choice with their reasons: the preempted ones first, and then from the smallest unit to the largest. */
   Map<PricedUnit, List<ReclaimChoice.Victim>> explain(Choice choice) {
     VictimSet all = setOf(choice.units());
-    ReclaimCheck first = entitlement.checkWithout(level -> freedIn(level, all), entitlement.demand);
+    ReclaimCheck first = checkWithout(all, QueueAmounts.ZERO, entitlement.demand);
     var earlier = new VictimSet(givers.inventory);
     Map<PricedUnit, List<ReclaimChoice.Victim>> explained = new LinkedHashMap<>();
-    Comparator<PricedUnit> inOrder = Comparator.comparing((PricedUnit unit) -> !isPreempted(unit))
-        .thenComparingDouble(unit -> unit.size(QueueResource.GPU)).thenComparingDouble(unit -> unit.size(QueueResource.CPU));
+    Comparator<PricedUnit> inOrder = Comparator.comparing((PricedUnit unit) -> !isPreempted(unit)).thenComparing(SMALLEST_FIRST);
     for (PricedUnit unit : choice.units().stream().sorted(inOrder).toList()) {
       Map<String, String> reasons = new HashMap<>();
       unit.queues().forEach(queue -> reasons.put(queue, reasonFor(unit, givers.shareOf(queue), first, earlier)));

@@ -60,7 +60,7 @@ public final class VictimSet {
   }
 
   /** Removes a unit of the set, and returns the pods that are no victims any more. */
-  List<RunningPod> remove(PricedUnit unit) {
+  public List<RunningPod> remove(PricedUnit unit) {
     units.remove(unit);
     return change(unit, -1);
   }
