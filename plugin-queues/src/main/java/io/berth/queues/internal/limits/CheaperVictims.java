@@ -50,7 +50,7 @@ public record CheaperVictims(Instant deadline, Dependents dependents) {
   public @Nullable Refusal insteadOf(Choice choice, Function<Instant, Optional<Choice>> search) {
     long leaders = leadersIn(choice);
     Optional<Choice> later =
-        leaders > 0 || isMuchLess(EvictionHarm.NONE, choice.price().loss()) ? search.apply(deadline) : Optional.empty();
+        leaders > 0 || isMuchLess(EvictionHarm.NONE, choice.fullLoss()) ? search.apply(deadline) : Optional.empty();
     return later.filter(other -> isMuchCheaper(other, choice) || (isCheaper(other, choice) && leadersIn(other) < leaders))
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }
@@ -66,7 +66,7 @@ public record CheaperVictims(Instant deadline, Dependents dependents) {
   }
 
   static boolean isMuchCheaper(Choice later, Choice now) {
-    return isCheaper(later, now) && isMuchLess(later.price().loss(), now.price().loss());
+    return isCheaper(later, now) && isMuchLess(later.fullLoss(), now.fullLoss());
   }
 
   /** Returns whether the first loss is smaller by an amount that matters. */

@@ -161,7 +161,7 @@ public final class NodeWaits {
       return null;
     }
     PodGroupState gang = handle.podGroups().of(pod);
-    EvictionHarm loss = choice.price().loss();
+    EvictionHarm loss = choice.fullLoss();
     double idle = idleTimeOf(gang, WaitAllowance.IN_ALL).gpuSeconds();
     boolean savesWork = idle > 0 ? loss.gpuSeconds() > 2 * idle : loss.gpuSeconds() + loss.cpuSeconds() > 0;
     if (!savesWork || !mayMembersWait(choice)) {
@@ -223,7 +223,7 @@ public final class NodeWaits {
     // Only the highest priority of all victims counts, so a lower one is no gain while another node keeps that.
     Predicate<PodInfo> lowersPriority =
         other -> rest.price().highestPriority() < highest && mayBeVictimOf(pod, other) && queues.priority(other) < highest;
-    return amongVictims(rest).or(lowersPriority).or(losingLessThan(spared.price().loss(), highest, pod));
+    return amongVictims(rest).or(lowersPriority).or(losingLessThan(spared.fullLoss(), highest, pod));
   }
 
   private static Predicate<PodInfo> amongVictims(Choice choice) {
@@ -325,7 +325,7 @@ public final class NodeWaits {
   }
 
   private boolean isWorthAWait(Choice choice, PodInfo pod, Duration wait) {
-    return CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod), wait), choice.price().loss()) && mayMembersWait(choice);
+    return CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod), wait), choice.fullLoss()) && mayMembersWait(choice);
   }
 
   private boolean mayMembersWait(Choice choice) {

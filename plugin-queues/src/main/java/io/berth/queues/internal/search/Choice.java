@@ -1,6 +1,7 @@
 package io.berth.queues.internal.search;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.victims.VictimPrice;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,11 +36,16 @@ public record Choice(List<PodInfo> placed, List<PricedUnit> units, VictimPrice p
     units.forEach(unit -> unit.nodes().stream().filter(nodes::contains)
         .forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit)));
     return byNode.size() < 2 ? this
-        : byNode.values().stream().map(this::with).max(Comparator.comparing(part -> part.price.loss())).orElseThrow();
+        : byNode.values().stream().map(this::with).max(Comparator.comparing(Choice::fullLoss)).orElseThrow();
   }
 
   private Choice with(List<PricedUnit> some) {
     return new Choice(placed, some, some.stream().map(PricedUnit::price).reduce(VictimPrice.FREE, VictimPrice::plus));
+  }
+
+  /** Returns the loss with the whole work of elastic members. Their discount only orders victims, and must not cost them a wait. */
+  public EvictionHarm fullLoss() {
+    return units.stream().map(PricedUnit::discount).reduce(price.loss(), EvictionHarm::plus);
   }
 
   public List<PodInfo> victims() {

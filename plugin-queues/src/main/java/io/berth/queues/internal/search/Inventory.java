@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The running pods as {@linkplain PricedUnit priced units}, for the searches of one task. Each pod is read once, when it is first needed. */
 public final class Inventory {
+  /** A job that loses elastic members runs on. So they go before a whole job unless they lose over this many times as much. */
+  private static final int PREFERENCE_FOR_ELASTIC_MEMBERS = 2;
+
   final Handle handle;
   final SchedulerServices services;
   final SchedulerQueues queues;
@@ -163,6 +166,11 @@ public final class Inventory {
       leaders += rank.leader() ? 1 : 0;
       pods.add(pod);
     }
+    EvictionHarm ownLoss = price.loss();
+    if (!unit.endsJob()) {
+      price = price.withLoss(ownLoss.dividedBy(PREFERENCE_FOR_ELASTIC_MEMBERS));
+      saved = saved.dividedBy(PREFERENCE_FOR_ELASTIC_MEMBERS);
+    }
     EvictionHarm ofDependents = EvictionHarm.NONE;
     for (PodInfo dependent : dependentsOf(unit)) {
       QueueAmounts charge = chargeOf(dependent);
@@ -171,7 +179,7 @@ public final class Inventory {
         saved = saved.plus(savedWorkOf(dependent, charge, groupOf(dependent)));
       }
     }
-    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(ofDependents)), saved);
+    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(ofDependents)), saved, ownLoss.minus(price.loss()));
   }
 
   /** Returns the part of a pod's lost work that its job's last checkpoint has saved. */

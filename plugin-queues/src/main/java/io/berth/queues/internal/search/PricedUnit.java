@@ -35,18 +35,21 @@ public final class PricedUnit {
   private final VictimPrice price;
   /** The part of the price's loss that lies before the job's last checkpoint. */
   private final EvictionHarm saved;
+  /** The lost work that the price leaves out, so that elastic members go first. */
+  private final EvictionHarm discount;
   private final QueueAmounts charge;
   private final Map<String, QueueAmounts> chargeByLevel;
   private final Map<String, QueueAmounts> coreByLevel;
   private final List<String> queues;
   private final List<String> nodes;
 
-  PricedUnit(VictimUnit unit, List<RunningPod> pods, int leaders, VictimPrice price, EvictionHarm saved) {
+  PricedUnit(VictimUnit unit, List<RunningPod> pods, int leaders, VictimPrice price, EvictionHarm saved, EvictionHarm discount) {
     this.unit = unit;
     this.pods = pods;
     this.leaders = leaders;
     this.price = price;
     this.saved = saved;
+    this.discount = discount;
     QueueAmounts sum = QueueAmounts.ZERO;
     Set<String> queueNames = new LinkedHashSet<>();
     Set<String> nodeNames = new LinkedHashSet<>();
@@ -74,19 +77,20 @@ public final class PricedUnit {
   }
 
   public PricedUnit withLoss(EvictionHarm loss) {
-    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), saved);
+    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), saved, discount);
   }
 
   /** Returns the unit with at least this loss, which no checkpoint lowers. */
   public PricedUnit withLossOfAtLeast(EvictionHarm least) {
     EvictionHarm loss = Collections.max(List.of(price.loss(), least));
     EvictionHarm sinceCheckpoint = Collections.max(List.of(price.loss().minus(saved), least));
-    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), loss.minus(sinceCheckpoint));
+    return new PricedUnit(unit, pods, leaders, price.withLoss(loss), loss.minus(sinceCheckpoint), price.loss().plus(discount).minus(loss));
   }
 
   /** Returns the unit at the price of only the work since its last checkpoint. Such prices may be compared only within one queue. */
   PricedUnit sinceCheckpoint() {
-    return hasSavedWork() ? new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().minus(saved)), EvictionHarm.NONE) : this;
+    return !hasSavedWork() ? this
+        : new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().minus(saved)), EvictionHarm.NONE, discount.minus(saved));
   }
 
   boolean hasSavedWork() {
@@ -96,7 +100,7 @@ public final class PricedUnit {
   /** Returns the unit with this many further last resorts in its price. */
   public PricedUnit withLastResorts(int count) {
     return count == 0 ? this
-        : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, EvictionHarm.NONE)), saved);
+        : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, EvictionHarm.NONE)), saved, discount);
   }
 
   public VictimUnit unit() {
@@ -119,6 +123,10 @@ public final class PricedUnit {
   /** Returns the price without disruption budgets, which only a whole {@link VictimSet} can count. */
   public VictimPrice price() {
     return price;
+  }
+
+  EvictionHarm discount() {
+    return discount;
   }
 
   public QueueAmounts charge() {
