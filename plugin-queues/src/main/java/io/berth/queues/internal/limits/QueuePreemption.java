@@ -88,11 +88,15 @@ public final class QueuePreemption implements QueueSearch {
     return queues.job(pod).membership().queue();
   }
 
-  /** A replica that awaits its predecessor has its room already. */
+  /**
+   * A replica that awaits its predecessor has its room already. An owner that may soon reclaim other room does not need the preemptor's
+   * either, and taking it would make the preemptor's evictions vain.
+   */
   @Override
   public boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
-    Gangs gangs = Limits.of(handle).gangs();
-    return !queues.vacancies().awaitsPredecessor(pod) && gangs.standingOf(pod).isOwnerAgainst(gangs.standingOf(preemptor));
+    Limits limits = Limits.of(handle);
+    return !queues.vacancies().awaitsPredecessor(pod) && limits.gangs().standingOf(pod).isOwnerAgainst(limits.gangs().standingOf(preemptor))
+        && !limits.remedies().mayReclaimSoon(pod);
   }
 
   @Override

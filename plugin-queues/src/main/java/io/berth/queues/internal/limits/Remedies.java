@@ -47,6 +47,7 @@ import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
+import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
@@ -101,6 +102,9 @@ public final class Remedies implements QueueListener {
   /** The rounds of reclaims. */
   public interface Reclaiming {
     boolean hasYetToRefuse(PodInfo pod);
+
+    /** Returns whether the pod has yet to ask, or has victims that it may evict by this time. */
+    boolean mayFindVictimsBy(Instant time, PodInfo pod);
 
     /** Drops the pod's last answer. */
     void askAgain(PodInfo pod);
@@ -285,6 +289,11 @@ public final class Remedies implements QueueListener {
 
   private boolean awaitsReclaim(PodInfo pod) {
     return reclaiming != null && reclaiming.hasYetToRefuse(pod);
+  }
+
+  /** Returns whether a reclaim may get the pod room within the two minutes for which a job waits to spare victims. */
+  public boolean mayReclaimSoon(PodInfo pod) {
+    return reclaiming != null && queues.savesWork() && reclaiming.mayFindVictimsBy(handle.timers().now().plus(WaitAllowance.IN_ALL), pod);
   }
 
   private boolean mayMeetObjection(PodInfo pod) {

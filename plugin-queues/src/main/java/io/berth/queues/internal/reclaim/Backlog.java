@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.queues.internal.accounting.PendingJob;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.limits.Gangs;
 import io.berth.queues.internal.limits.Remedies;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.search.StepBudget;
@@ -67,6 +69,8 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean cycleWasSigned;
     /** True if the present round passes over the pod, because its refusal stands. */
     boolean stands;
+    /** The refusal of the pod that a round has last found to end in a reclaim. */
+    @Nullable Refusal endingInReclaim;
 
     Entry(PodInfo pod, Instant since) {
       this.pod = pod;
@@ -177,6 +181,45 @@ public final class Backlog implements Remedies.Reclaiming {
   public boolean hasYetToRefuse(PodInfo pod) {
     boolean mayReclaim = !pod.resizeDeferred() || shared.args.reclaimForResizes();
     return mayReclaim && shared.profiles.containsKey(pod.schedulerName()) && !isFinal(answerTo(pod));
+  }
+
+  /** The last answer counts even while the pod asks again, which it may do at the very moment at which room comes free. */
+  @Override
+  public boolean mayFindVictimsBy(Instant time, PodInfo pod) {
+    return shared.args.reclaim() && shared.profiles.containsKey(pod.schedulerName())
+        && refusals.lastAnswers(pod, Remedy.RECLAIM).stream().allMatch(answer -> endsInReclaimBy(time, answer, pod));
+  }
+
+  /** The end of a refusal is not enough: it is that of the first protection, whose job may be of no use to the pod. */
+  private boolean endsInReclaimBy(Instant time, Refusal answer, PodInfo pod) {
+    Entry entry = byUid.get(pod.uid());
+    Instant end = answer.until();
+    return end != null && !end.isAfter(time)
+        && (PreemptionRefusals.awaitsCheaperVictims(answer) || (entry != null && answer.hasSameCause(entry.endingInReclaim)));
+  }
+
+  /** Notes whether the refusal that the pod is about to get will end in a reclaim. */
+  void noteOutlook(PodInfo pod, Refusal refusal, boolean endsInReclaim) {
+    changeOutlook(pod, () -> entry(pod).endingInReclaim = endsInReclaim ? refusal : null);
+  }
+
+  /** A preemptor's room opens to an owner that ceases to expect victims. No event of the cluster shows that, so the owner is retried. */
+  private void changeOutlook(PodInfo pod, Runnable change) {
+    Remedies remedies = shared.limits.remedies();
+    boolean expectedVictims = remedies.mayReclaimSoon(pod);
+    change.run();
+    if (expectedVictims && !remedies.mayReclaimSoon(pod) && isOwnerAgainstAnyPreemptor(pod)) {
+      handle.activate(pod);
+    }
+  }
+
+  /** Returns whether the pod is within its quota, and a borrower of a lower priority has won room by a preemption. */
+  boolean isOwnerAgainstAnyPreemptor(PodInfo pod) {
+    Gangs gangs = shared.limits.gangs();
+    return handle.room().reservations().stream().map(Reservation::request).filter(request -> request.cause().isPreemption())
+        .flatMap(request -> request.placements().stream().limit(1)).map(RoomRequest.Placement::pod)
+        .filter(winner -> queues.counted(winner) != null && queues.priority(winner) < queues.priority(pod))
+        .anyMatch(winner -> gangs.standingOf(pod).isOwnerAgainst(gangs.standingOf(winner)));
   }
 
   /** Adds the pod if its cycle leaves it pending, even if another plugin ends PostFilter early. */
@@ -292,10 +335,11 @@ public final class Backlog implements Remedies.Reclaiming {
     if (first == null || answer == null) {
       return;
     }
+    noteOutlook(entry.pod, answer, false); // the leader counts on the same victims
     if (answerTo(entry.pod) == null) {
       refuse(entry.pod, answer);
     } else {
-      refusals.record(entry.pod, Remedy.RECLAIM, answer);
+      changeOutlook(entry.pod, () -> refusals.record(entry.pod, Remedy.RECLAIM, answer));
       standing.answered(entry.pod, answer);
       entry.askedAgain = first.askedAgain;
     }
@@ -381,7 +425,7 @@ public final class Backlog implements Remedies.Reclaiming {
         && (entry.cycleWasSigned || !areCyclesSigned());
     entry.cycleWasComplete = false;
     Refusal before = answerTo(pod);
-    refusals.record(pod, Remedy.RECLAIM, refusal);
+    changeOutlook(pod, () -> refusals.record(pod, Remedy.RECLAIM, refusal));
     if (entry.refusedWhileBlocked) {
       standing.forget(pod);
     } else {

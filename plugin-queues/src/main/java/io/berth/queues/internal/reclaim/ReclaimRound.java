@@ -21,12 +21,16 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +57,10 @@ final class ReclaimRound {
   private final Map<String, ReclaimableUnits> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
+  /** The outcomes after which a job has looked ahead. Equal pods share an outcome, and would find the same victims. */
+  private final Set<ReclaimAttempt.Refused> lookedAhead = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** The UIDs of the pods that those jobs expect to evict. */
+  private final Set<String> expectedVictims = new HashSet<>();
   private final ExpectedRooms expectedRooms;
   /** The givers if the unreachable nodes were lost, by profile. */
   private final Map<String, ReclaimableUnits> giversAfterLosses = new HashMap<>();
@@ -131,7 +139,7 @@ final class ReclaimRound {
     if (outcome instanceof ReclaimAttempt.Refused refused) {
       // 4. Refuse a job that has no victims. It may then preempt in its own queue.
       starting.passed(job);
-      refuse(job, refused);
+      refuse(attempt, job, refused);
     } else if (outcome instanceof ReclaimAttempt.Found found && !refuseDespiteVictims(attempt, job, found)) {
       // 5. Otherwise hold its room and evict, unless the room comes too late or cheaper victims are near.
       if (mode == Mode.UP_TO_FIRST_RECLAIM) {
@@ -295,14 +303,35 @@ final class ReclaimRound {
    * A job that may ask, but has found no victims, is a waiting owner. A known time at which it can reclaim together with a preemption says
    * more than the refusal of a reclaim alone, and so does a search that has given up.
    */
-  private void refuse(AskingJob job, ReclaimAttempt.Refused refused) {
+  private void refuse(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Refused refused) {
     Refusal mixed = refused.withPreemption();
     Refusal refusal = mixed.kind().isTimed() || mixed.subject().equals(PreemptionRefusals.GAVE_UP.subject()) ? mixed : refused.alone();
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(job.counted()) > 1);
-    job.members().forEach(member -> refusals.accept(member, ofJob));
+    boolean endsInReclaim = leavesRoomToPreemptor(attempt, job, refused, ofJob);
+    for (PodInfo member : job.members()) {
+      shared.backlog.noteOutlook(member, ofJob, endsInReclaim);
+      refusals.accept(member, ofJob);
+    }
     if (refused.lacksVictims() || ((refused.alone().isNeeded() || job.blockedByOwnQueue()) && job.hasLowerPriorities(shared.queues))) {
       shared.reclaimers.add(job);
     }
+  }
+
+  /**
+   * Returns whether the job could take a preemptor's room, but finds victims among the jobs whose protection ends within two minutes. Each
+   * victim counts for one job. Otherwise a second owner would give up the room for nothing, and then meet the preemptor's protection.
+   */
+  private boolean leavesRoomToPreemptor(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Refused refused, Refusal refusal) {
+    Instant horizon = handle.timers().now().plus(WaitAllowance.IN_ALL);
+    Instant end = refusal.until();
+    boolean endsSoon = shared.args.savesWork() && end != null && !end.isAfter(horizon);
+    if (!endsSoon || !shared.backlog.isOwnerAgainstAnyPreemptor(job.head()) || !lookedAhead.add(refused)) {
+      return false;
+    }
+    Optional<List<String>> victims = choiceOf(attempt.lookingAheadTo(horizon))
+        .map(choice -> choice.victims().stream().map(PodInfo::uid).toList()).filter(uids -> Collections.disjoint(expectedVictims, uids));
+    victims.ifPresent(expectedVictims::addAll);
+    return victims.isPresent();
   }
 
   private void open(ReclaimAttempt.Found found, Handle profile) {

@@ -103,6 +103,77 @@ class PreemptorsRoomScenarioTest {
     assertThat(outcome.seconds("bound", first)).containsExactly(1230);
   }
 
+  /** The preemptor borrows n0. The job {@code young} borrows n1, and is protected until second 1310. */
+  private static GpuStory besideYoungBorrower(boolean claims, int members) {
+    return besideYoungBorrower(claims, members, "");
+  }
+
+  private static GpuStory besideYoungBorrower(boolean claims, int members, String ofResearch) {
+    Work urgent = job("urgent", "research", 8 / members).pods(members).on("n0");
+    return (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").node(8, "").queue("serving", 8)
+        .queue("research", 0, -1, ofResearch).at("0s", job("minor", "research", 8).on("n0").priority("best-effort"))
+        .at("19m50s", job("young", "students", 8).priority("best-effort")).at("20m", members == 1 ? urgent : urgent.gang(members));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1, false", "true, 1, false", "false, 2, true", "true, 2, true"})
+  void anOwnerThatCanSoonReclaimElsewhereLeavesABorrowerItsRoom(boolean claims, int members, boolean isReplica) throws IOException {
+    Work chief = isReplica ? deployment("chief", "serving", 4).priority("inference") : job("chief", "serving", 8).priority("urgent");
+    GpuStory story = besideYoungBorrower(claims, members).queue("students", 0).at("20m15s", chief);
+
+    GpuOutcome outcome = GpuOutcome.of(story, "30m", folder);
+
+    assertThat(outcome.seconds("bound", "urgent")).hasSize(members).containsOnly(1230);
+    assertThat(outcome.seconds("preempted", "urgent")).isEmpty();
+    assertThat(outcome.seconds("bound", "chief")).containsExactly(1340);
+  }
+
+  @Test
+  void theOwnerLeavesItTheRoomOverARestart() throws IOException {
+    GpuStory story = besideYoungBorrower(false, 1).queue("students", 0).at("20m15s", job("chief", "serving", 8).priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofSeconds(1220), story, "24m", folder);
+
+    assertThat(outcome.seconds("bound", "urgent")).containsExactly(1230);
+    assertThat(outcome.seconds("bound", "chief")).containsExactly(1340);
+  }
+
+  @Test
+  void anOwnerTakesTheRoomIfTheOtherBorrowerIsProtectedForLong() throws IOException {
+    GpuStory story = besideYoungBorrower(false, 1).queue("students", 0, -1, "reclaimMinRuntime: 1h")
+        .at("20m15s", job("chief", "serving", 8).priority("urgent"));
+
+    assertThat(GpuOutcome.of(story, "21m", folder).seconds("bound", "chief")).containsExactly(1230);
+  }
+
+  @Test
+  void anOwnerDoesNotWaitForAUselessVictim() throws IOException {
+    GpuStory story = besideYoungBorrower(false, 1, "reclaimMinRuntime: 1h").queue("students", 0)
+        .at("20m15s", job("chief", "serving", 8).priority("urgent").on("n0"));
+
+    assertThat(GpuOutcome.of(story, "24m", folder).seconds("bound", "chief")).containsExactly(1230);
+  }
+
+  @Test
+  void twoOwnersDoNotWaitForTheSameVictim() throws IOException {
+    GpuStory story = besideYoungBorrower(false, 1, "reclaimMinRuntime: 1h").queue("students", 0).queue("vision", 8)
+        .at("20m15s", job("chief", "serving", 8).priority("urgent"), job("deputy", "vision", 8).priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "24m", folder);
+
+    assertThat(outcome.starts("chief")).hasSize(1);
+    assertThat(outcome.starts("deputy")).hasSize(1);
+  }
+
+  @Test
+  void anOwnerWithoutVictimsTakesTheFreePartOfTheRoomAtOnce() throws IOException {
+    GpuStory story = new GpuStory().node(8, "").queue("serving", 4).queue("research", 0)
+        .at("0s", job("minor", "research", 4).priority("best-effort")).at("20m", job("urgent", "research", 8))
+        .at("20m15s", job("chief", "serving", 4).priority("urgent"));
+
+    assertThat(GpuOutcome.of(story, "24m", folder).seconds("bound", "chief")).containsExactly(1215);
+  }
+
   @ParameterizedTest
   @CsvSource({"1140, 1", "1140, 4", "1210, 1", "1210, 4"})
   void aPreemptorLeavesTheDevicesOfAReplicaAloneUntilThoseOfItsVictimAreReleased(int rollout, int members) throws IOException {

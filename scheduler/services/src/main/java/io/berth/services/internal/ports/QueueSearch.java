@@ -13,7 +13,7 @@ public interface QueueSearch {
   /** Returns the queue of a pod that {@linkplain QueueRules#searchFor has this search}. */
   String queueOf(PodInfo pod);
 
-  /** Returns whether the pod needs room within its quota, and a preemptor of another queue will borrow. */
+  /** Returns whether the pod is within its quota and needs the room of another queue's preemptor, which will borrow. */
   boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor);
 
   /** Searches inside the cycle of a pod or a resize, where no trial may run. */
