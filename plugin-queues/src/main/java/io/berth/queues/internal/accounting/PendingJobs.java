@@ -24,6 +24,7 @@ public final class PendingJobs {
   private final RoomPrecedence precedence;
   private final SchedulerQueues queues;
   private final ShortcutCheck check;
+  private final SimilarJobs similar;
   private final Set<String> podKeys = new LinkedHashSet<>();
   private final Map<String, Entry> byPodKey = new HashMap<>();
   /** The jobs of gangs, by the keys of their cores. A last missing member has a job of its own beside that of the spares. */
@@ -65,6 +66,7 @@ public final class PendingJobs {
     this.precedence = precedence;
     this.queues = queues;
     this.check = check;
+    this.similar = new SimilarJobs(handle, queues);
   }
 
   private static List<PodInfo> missingCoreOf(@Nullable PodGroupState group) {
@@ -90,6 +92,10 @@ public final class PendingJobs {
       check.expectSame("the job of pod " + pod.key(), entry.job.toString(), () -> build(latest, gang).toString());
     }
     return entry.job;
+  }
+
+  public SimilarJobs similar() {
+    return similar;
   }
 
   /** Returns the keys of all pending pods that queues count. The set is read live. */
@@ -153,6 +159,7 @@ public final class PendingJobs {
     } else {
       podKeys.add(key);
     }
+    similar.podChanged(key, podKeys.contains(key));
     outdate(byPodKey.remove(key));
     outdate(byCoreKey.remove(key));
   }

@@ -17,6 +17,7 @@ import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.search.CheckpointSearch;
 import io.berth.queues.internal.search.Choice;
 import io.berth.queues.internal.search.CycleTrials;
+import io.berth.queues.internal.search.IdleGpus;
 import io.berth.queues.internal.search.Inventory;
 import io.berth.queues.internal.search.PlanningTrials;
 import io.berth.queues.internal.search.PricedUnit;
@@ -166,7 +167,8 @@ public final class QueuePreemption implements QueueSearch {
   }
 
   private Optional<Choice> search(Inventory inventory, WaitingJob job, List<PodInfo> possible, Trials trials, StepBudget steps) {
-    List<PricedUnit> units = CheckpointSearch.pricedWithinOneQueue(inventory.unitsWithin(possible));
+    var idle = new IdleGpus(inventory, job, Double.POSITIVE_INFINITY); // no share limits a preemption
+    List<PricedUnit> units = CheckpointSearch.pricedWithinOneQueue(idle.addedTo(inventory.unitsWithin(possible)));
     VictimSearch.Result result = VictimSearch.find(inventory, job, units, VictimRule.PREEMPTION, trials, steps);
     if (result.gaveUp() && !handle.planning().isInTrial()) {
       queues.publisher().searchGaveUp(EvictionCause.PREEMPTION);

@@ -21,6 +21,7 @@ import io.berth.queues.internal.reasons.Obstacle;
 import io.berth.queues.internal.reasons.ReclaimRefusals;
 import io.berth.queues.internal.search.CheckpointSearch;
 import io.berth.queues.internal.search.Choice;
+import io.berth.queues.internal.search.IdleGpus;
 import io.berth.queues.internal.search.PlanningTrials;
 import io.berth.queues.internal.search.PricedUnit;
 import io.berth.queues.internal.search.RefusingPlugins;
@@ -31,6 +32,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.ProtectionEnds;
@@ -367,12 +369,12 @@ final class ReclaimAttempt {
 
   private Outcome searchOffer(ReclaimOffer offer, ReclaimCheck atBest, Entitlement entitlement, List<PricedUnit> own) {
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
-    List<PricedUnit> units = offer.units();
-    steps.read(units.size());
+    List<PricedUnit> offered = offer.units();
+    steps.read(offered.size());
     List<PodInfo> leaving = leavingToCountOn();
     BorrowedRoom borrowed = entitlement.preempts() ? BorrowedRoom.NONE : BorrowedRoom.yieldingTo(job, shared);
     boolean mayNeedNoVictims = !entitlement.preempts() && !(leaving.isEmpty() && borrowed.requests().isEmpty());
-    if (!mayNeedNoVictims && !offer.hasLastResort() && units.stream().noneMatch(rule::mayEvict)) {
+    if (!mayNeedNoVictims && !offer.hasLastResort() && offered.stream().noneMatch(rule::mayEvict)) {
       return noRoom(offer);
     }
     WaitingJob waiting = job.asWaiting();
@@ -383,7 +385,7 @@ final class ReclaimAttempt {
     if (!entitlement.preempts() && fitsAlready(waiting, trials)) {
       return new Refused(Refusal.NOT_NEEDED);
     }
-    units.addAll(own);
+    List<PricedUnit> units = idleGpus().addedTo(Stream.concat(offered.stream(), own.stream()).toList());
     VictimSearch.Result result = choose(units, offer, rule, trials);
     Choice choice = result.choice();
     if (!borrowed.requests().isEmpty() && (choice == null || !choice.victims().isEmpty())) {
@@ -404,6 +406,13 @@ final class ReclaimAttempt {
         (cheapest, among) -> entitlement.preempts() ? cheapest : nearOtherServers(cheapest, among, rule, trials);
     return found(packed.apply(choice, units), rule, offer.firstEnd().isPresent() || !own.isEmpty(), BorrowedRoom.NONE, units,
         some -> searchAgain(some, rule, trials).map(cheapest -> packed.apply(cheapest, some)).filter(this::isWithinLimits));
+  }
+
+  /** Jobs beyond the queue's quota may evict no long job, so they do not count as needing its GPUs. */
+  private IdleGpus idleGpus() {
+    BigDecimal used = queues.planned().of(job.queue().name()).allocated().get(QueueResource.GPU);
+    BigDecimal owned = job.queue().quota().get(QueueResource.GPU).min(job.queue().fairShare().get(QueueResource.GPU));
+    return new IdleGpus(givers.inventory, job.asWaiting(), owned.subtract(used).doubleValue());
   }
 
   private Found found(Choice choice, ReclaimRule rule, boolean metProtection, BorrowedRoom borrowed, List<PricedUnit> units,
@@ -456,7 +465,7 @@ final class ReclaimAttempt {
     if (!mayYield) {
       return respecting;
     }
-    List<PricedUnit> all = Stream.concat(units.stream(), offer.yielding().stream()).toList();
+    List<PricedUnit> all = Stream.concat(units.stream(), idleGpus().addedTo(offer.yielding(), units).stream()).toList();
     VictimSearch.Result yielding = VictimSearch.find(givers.inventory, job.asWaiting(), all, rule, trials, steps);
     return choice == null || losesLess(yielding.choice(), choice) ? yielding : respecting;
   }

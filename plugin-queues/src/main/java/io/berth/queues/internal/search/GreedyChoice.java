@@ -236,6 +236,9 @@ final class GreedyChoice {
       loss = loss.plus(unit.price().loss().dividedBy(Math.max(1, unit.size(scarce) / lacking)));
       lacking -= unit.size(scarce);
     }
+    if (cheapest.nodes().size() > 1) { // a small job pays for a whole gang, whose nodes would otherwise use up its budget
+      loss = Collections.max(List.of(loss, cheapest.price().loss().dividedBy(draft.table.membersOf(kind))));
+    }
     return Optional.of(new Move(node, List.of(cheapest), 1, 0, withPriorityFloor(cheapest.price().withLoss(loss))));
   }
 

@@ -61,6 +61,7 @@ public final class Inventory {
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final Map<IndexedGroup, Boolean> beyondRepair = new HashMap<>();
   private final Map<IndexedGroup, Boolean> borrowingGangs = new HashMap<>();
+  private @Nullable FreePlaces freePlaces;
   private final RunningJobs running;
   private Groups groups;
   private GangOutlook.Assumed assumed = GangOutlook.Assumed.NODES_RETURN;
@@ -244,6 +245,13 @@ public final class Inventory {
     return queues.accounting().demand(counted == null ? QueuePod.of(pod) : counted, pod.nodeName());
   }
 
+  FreePlaces freePlaces() {
+    if (freePlaces == null) {
+      freePlaces = new FreePlaces(this);
+    }
+    return freePlaces;
+  }
+
   /** Returns the room of a leaving pod, unless a trial has taken the pod off its node already. */
   Optional<PodRoom> roomOfLeaving(PodInfo pod) {
     return leaving.computeIfAbsent(pod, _ -> Optional.of(pod).filter(this::isOnItsNode).map(this::roomOf));
@@ -289,6 +297,7 @@ public final class Inventory {
     }
     groups = new Groups(handle, handle.runner().preemptionExtensions());
     running.forgetGroups();
+    freePlaces = null; // the request may hold free nodes too
     return changed;
   }
 }

@@ -120,6 +120,10 @@ final class NodeTable {
     return rows.keySet();
   }
 
+  int membersOf(int kind) {
+    return columns.get(kind).members();
+  }
+
   List<String> nodesOf(int kind) {
     return columns.get(kind).cells.stream().map(cell -> cell.row.node).toList();
   }

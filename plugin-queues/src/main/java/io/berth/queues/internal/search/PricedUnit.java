@@ -9,6 +9,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.victims.VictimPrice;
 import io.berth.services.internal.victims.VictimUnit;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -85,6 +86,14 @@ public final class PricedUnit {
     EvictionHarm loss = Collections.max(List.of(price.loss(), least));
     EvictionHarm sinceCheckpoint = Collections.max(List.of(price.loss().minus(saved), least));
     return new PricedUnit(unit, pods, leaders, price.withLoss(loss), loss.minus(sinceCheckpoint), price.loss().plus(discount).minus(loss));
+  }
+
+  /** Returns the unit with the price of so many of its GPUs for this time. They also keep the price of saved work, up to a second time. */
+  PricedUnit withIdleGpus(double gpus, Duration time, Duration ofSavedWork) {
+    double savedSeconds = Math.min(saved.gpuSeconds() / size(QueueResource.GPU), (double) ofSavedWork.toSeconds());
+    var idle = new EvictionHarm(gpus * (double) time.toSeconds(), 0, EvictionHarm.NONE.effect());
+    var kept = new EvictionHarm(gpus * savedSeconds, 0, EvictionHarm.NONE.effect());
+    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(idle)), saved.minus(kept), discount);
   }
 
   /** Returns the unit at the price of only the work since its last checkpoint. Such prices may be compared only within one queue. */

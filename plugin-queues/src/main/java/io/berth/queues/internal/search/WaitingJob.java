@@ -64,7 +64,7 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
   }
 
   /** A pod with a request of its own has its room already. */
-  private static boolean waitsForRoom(PodInfo pod, Handle handle) {
+  static boolean waitsForRoom(PodInfo pod, Handle handle) {
     PodWait wait = handle.podWait(pod.uid());
     return wait != null && wait.pod().nodeName().isEmpty() && (!wait.isHeld() || wait.isHeldBy(PluginNames.QUEUE_CAPACITY))
         && !pod.terminating()

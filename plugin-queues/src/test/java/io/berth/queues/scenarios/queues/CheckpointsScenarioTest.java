@@ -110,11 +110,13 @@ class CheckpointsScenarioTest {
         .then(evicted("a-saves", "b-young")).run();
   }
 
+  /** The owner needs all GPUs of either victim, so only their lost work counts. */
   @ParameterizedTest
-  @CsvSource({"5, g0 g1", "15, young", "-1, young"})
+  @CsvSource({"15, g0 g1", "25, young", "-1, young"})
   void aGangCountsFromItsOldestCheckpoint(int minutesOfSecond, String victims) {
-    Scenario story = nodesWith(8, 8, 8).with(KaiPodGroup.of("default", "g", "a").withMinMember(2))
-        .arrives(member("g", job("a", "g0", 8)), member("g", job("a", "g1", 8))).after(ofMinutes(40)).arrives(job("a", "young", 8))
+    Scenario story = nodesWith(8, 8).with(KaiPodGroup.of("default", "g", "a").withMinMember(2))
+        .running(member("g", job("a", "g0", 4)).on("n0"), member("g", job("a", "g1", 4)).on("n0")).after(ofMinutes(40))
+        .arrives(job("a", "young", 8))
         .after(ofMinutes(20)).when("one member saves", saves("g0"));
     if (minutesOfSecond >= 0) {
       story.when("the other has saved", saved("g1", ofMinutes(minutesOfSecond)));
