@@ -392,6 +392,10 @@ public final class QueueCapacity
     if (block != null) {
       return PreFilterDecision.reject(status(pod, block));
     }
+    Status behindOlderJob = limits.placeInLine().rejectionOf(pod);
+    if (behindOlderJob != null) {
+      return PreFilterDecision.reject(behindOlderJob);
+    }
     if (checks.charge && isInItsCycle(pod) && mayMeetBoundInFilter(pending)) {
       limits.preemption().blocked(pod);
     }
@@ -583,7 +587,8 @@ public final class QueueCapacity
   /** A preemption delay and a group's {@code minResources} are the pod's own. A changed job is reported as a changed key. */
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
-    if (blocked.contains(pod) || limits.delays().isDelayed(pod) || MinResources.of(handle).startOf(pod) != null) {
+    if (blocked.contains(pod) || limits.delays().isDelayed(pod) || MinResources.of(handle).startOf(pod) != null
+        || limits.placeInLine().rejectionOf(pod) != null) {
       return null;
     }
     QueuePod pending = pending(pod);

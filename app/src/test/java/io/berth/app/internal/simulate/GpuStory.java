@@ -287,6 +287,11 @@ public final class GpuStory {
       return this;
     }
 
+    public Work podReplacementPolicy(String policy) {
+      strategy = ", podReplacementPolicy: " + policy;
+      return this;
+    }
+
     public Work availableAfter(int seconds) {
       strategy += ", minReadySeconds: " + seconds;
       return this;
@@ -349,7 +354,7 @@ public final class GpuStory {
       boolean isJob = kind.equals("Job");
       String size = isJob
           ? "completionMode: Indexed, completions: %1$d, parallelism: %1$d, backoffLimitPerIndex: 20, maxFailedIndexes: 0".formatted(pods)
-          : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name) + strategy;
+          : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name);
       List<String> all = Stream.concat(Stream.of("gpu-" + gpus).filter(any -> claims && gpus > 0), templates.stream()).toList();
       String claim = "resourceClaims: " + Stream.concat(all.stream().map("{name: %1$s, resourceClaimTemplateName: %1$s}"::formatted),
           sharedClaims.stream().map("{name: %1$s, resourceClaimName: %1$s}"::formatted)).toList() + ", ";
@@ -360,8 +365,8 @@ public final class GpuStory {
           {apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s, labels: {%s}, annotations: {%s}},
             spec: {%s, template: {metadata: {labels: {app: %s}, annotations: {%s}}, spec: {%s schedulerName: berth,
             priorityClassName: %s, containers: [{name: main, image: app, resources: {requests: {cpu: %d}, %s}}]}}}}"""
-          .formatted(isJob ? "batch/v1" : "apps/v1", kind, name, namespace, label, annotations, size, name, podAnnotations, podSpec + claim,
-              priority, cpus, resources);
+          .formatted(isJob ? "batch/v1" : "apps/v1", kind, name, namespace, label, annotations, size + strategy, name, podAnnotations,
+              podSpec + claim, priority, cpus, resources);
     }
   }
 }

@@ -276,9 +276,14 @@ public final class JobRoomInQueues {
     return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> !leavesQuotaToTurn(hold)).findFirst();
   }
 
+  /** Returns the holds for the lost pods of the pod's own team that apply to it. */
+  public List<JobRoom> lostPodsAhead(PodInfo pod, String team) {
+    return ofLostPods.getOrDefault(team, Set.of()).stream().filter(hold -> isAgainst(hold, pod)).toList();
+  }
+
   /** Returns a planned usage by queue, with the lost pods of the pod's own team whose places are kept from it. */
   public Function<String, QueueUsage> withLostPodsAhead(PodInfo pod, String team, Function<String, QueueUsage> usage) {
-    List<Sums> ahead = ofLostPods.getOrDefault(team, Set.of()).stream().filter(hold -> isAgainst(hold, pod)).map(byHold::get).toList();
+    List<Sums> ahead = lostPodsAhead(pod, team).stream().map(byHold::get).toList();
     return ahead.isEmpty() ? usage : queue -> ahead.stream().map(sums -> sums.demand.getOrDefault(queue, QueueUsage.ZERO))
         .reduce(usage.apply(queue), QueueUsage::plus);
   }

@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a job's place in its team's line while its controller replaces the pods that were evicted, have crashed or have lost their nodes.
  * Their quota and their part of the limit count against the team's younger jobs of equal or lower priority. Against those jobs, a pod that
- * has crashed also keeps the room on its node. The hold ends when the replacements exist and can speak for themselves, when none will come,
- * or {@code lostMemberHold} after the Job's backoff, within an {@link IdleAllowance}.
+ * has crashed also keeps the room on its node. For any other pod, {@code PlaceInLine} keeps equal jobs out of the room that comes free.
+ * The hold ends when the replacements exist and can speak for themselves, when none will come, or {@code lostMemberHold} after the Job's
+ * backoff, within an {@link IdleAllowance}.
  *
  * <p>For example, a job fills its team's limit, and is reclaimed. Its pod stops at once, but the Job controller waits ten seconds with the
  * new one. The team's next job may not start meanwhile.

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The parts that keep pods within the bounds of their queues, shared by all profiles. Each follows the accounting by itself. */
 public record Limits(Gangs gangs, BlockedByLimits blocked, NodeDemand nodeDemand, PreemptionDelays delays, LimitPreemption preemption,
-    Remedies remedies) {
+    Remedies remedies, PlaceInLine placeInLine) {
   public static Limits of(Handle handle) {
     SchedulerQueues queues = SchedulerQueues.of(handle);
     return handle.shared(Limits.class, () -> {
@@ -15,11 +15,12 @@ public record Limits(Gangs gangs, BlockedByLimits blocked, NodeDemand nodeDemand
       var remedies = new Remedies(handle, services, queues);
       var preemption = new LimitPreemption(handle, services, queues, remedies);
       var gangs = new Gangs(handle, services.held, services.precedence, queues, preemption);
+      var delays = new PreemptionDelays(handle, services.deviceRules, queues, remedies);
+      var placeInLine = new PlaceInLine(handle, services.held, queues, delays, remedies);
       var limits = new Limits(gangs, new BlockedByLimits(handle, services.ages, queues, gangs),
-          new NodeDemand(handle, services.ages, queues),
-          new PreemptionDelays(handle, services.deviceRules, queues, remedies), preemption, remedies);
+          new NodeDemand(handle, services.ages, queues), delays, preemption, remedies, placeInLine);
       List.of(limits.blocked, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
-      services.queueRules.provide(new TenantQueueRules(queues, remedies, preemption));
+      services.queueRules.provide(new TenantQueueRules(queues, remedies, preemption, placeInLine));
       return limits;
     });
   }

@@ -82,9 +82,11 @@ public final class PreemptionDelays {
   private @Nullable Refusal refusalOf(PodInfo pod) {
     Refusal ofGang = leavingMembers.refusalOf(pod);
     JobRoom older = ofGang == null ? olderJobOf(pod).orElse(null) : null;
-    if (older == null) {
-      return ofGang;
-    }
+    return older == null ? ofGang : await(older, pod);
+  }
+
+  /** Has the pod retried when the hold of an older job ends, and returns its refusal until then. */
+  Refusal await(JobRoom older, PodInfo pod) {
     queues.jobRoom().startOverAfter(older, pod);
     return PreemptionRefusals.awaitsOlderJob(older.view().job(), handle.timers().now().plus(OLDER_JOB_RECHECK));
   }

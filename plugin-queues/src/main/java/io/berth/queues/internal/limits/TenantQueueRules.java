@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The answers of one scheduler's queues to the other modules. */
-record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreemption atLimit) implements QueueRules {
+record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreemption atLimit, PlaceInLine placeInLine) implements QueueRules {
   private static final Logger LOG = LoggerFactory.getLogger(TenantQueueRules.class);
 
   @Override
@@ -59,8 +59,10 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
 
   @Override
   public void attemptBegins(PodInfo pod) {
+    placeInLine.clear();
     remedies.fitAlternatives(pod);
     atLimit.noteCeilings(pod);
+    placeInLine.decideFor(pod);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.berth.queues.internal.reasons;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -14,6 +15,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.internal.AccountingAccess;
+import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The GPUs, CPU and memory of nodes and pods. Only the accounting of queues knows the GPUs of claims. */
@@ -117,6 +120,17 @@ final class NodeAmounts {
     BigDecimal claimed = queues == null ? BigDecimal.ZERO
         : queues.accounting().claimedGpus(claimants).subtract(AccountingAccess.get().chargedBeyondHeld(queues.accounting(), claimants));
     return claimants.stream().map(pod -> pod.requests().get(QueueResource.GPU)).reduce(claimed, BigDecimal::add);
+  }
+
+  /** Returns what a job's hold keeps on a node. The claims of lost pods are deleted, so only its devices still show their GPUs. */
+  QueueAmounts heldOn(String node, JobRoom hold) {
+    QueueAmounts ofPods = sumOf(hold.arrivingOn(node).stream().map(RoomRequest.Placement::pod));
+    BigDecimal inDevices = queues == null ? BigDecimal.ZERO : queues.accounting().gpusIn(hold.devices().getOrDefault(node, List.of()));
+    return ofPods.plusGpus(inDevices.subtract(ofPods.get(QueueResource.GPU)).max(BigDecimal.ZERO));
+  }
+
+  QueueAmounts sumOf(Stream<PodInfo> pods) {
+    return pods.map(this::of).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Returns the room that a pod requests, or uses on its node. */

@@ -34,6 +34,7 @@ import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
@@ -142,7 +143,12 @@ public final class PlacementSurvey implements Refusals.Survey {
   /** Has the waits of the profile's pods explained, and returns the survey of its scheduler. */
   public static PlacementSurvey enableFor(Handle profile) {
     SchedulerServices.of(profile).refusals.enableFor(profile.profileName());
-    return profile.shared(PlacementSurvey.class, () -> new PlacementSurvey(profile));
+    return of(profile);
+  }
+
+  /** Returns the survey of the handle's scheduler. */
+  public static PlacementSurvey of(Handle handle) {
+    return handle.shared(PlacementSurvey.class, () -> new PlacementSurvey(handle));
   }
 
   public void use(SchedulerQueues all, Function<PodInfo, @Nullable Block> blocks,
@@ -408,11 +414,36 @@ public final class PlacementSurvey implements Refusals.Survey {
     PodInfo largest = Collections.max(pods, Comparator.comparing(amounts::of,
         Comparator.comparing((QueueAmounts each) -> each.get(QueueResource.GPU)).thenComparing(each -> each.get(QueueResource.CPU))));
     return findings.computeIfAbsent(jobOf(largest, pods, gang, snapshot), job -> {
-      List<NodeInfo> withRoom = job.each().isZero() ? snapshot.nodes() : amounts.withFree(job.scarce(), snapshot);
-      List<NodeInfo> suitable = emptyCluster.suitable(largest, withRoom.stream().filter(job::isInDomain).toList());
-      var room = new FreeRoom(job, suitable.stream().filter(job.needs()::isInPool).map(amounts::roomOn).toList());
+      FreeRoom room = freeRoomFor(job, largest, snapshot);
       return new Finding(room, job.each().isZero() ? null : PlacementRefusals.shortage(room));
     });
+  }
+
+  private FreeRoom freeRoomFor(FreeRoom.Job job, PodInfo member, Snapshot snapshot) {
+    List<NodeInfo> withRoom = job.each().isZero() ? snapshot.nodes() : amounts.withFree(job.scarce(), snapshot);
+    List<NodeInfo> suitable = emptyCluster.suitable(member, withRoom.stream().filter(job::isInDomain).toList());
+    return new FreeRoom(job, suitable.stream().filter(job.needs()::isInPool).map(amounts::roomOn).toList());
+  }
+
+  /** Returns how many pods like this one, up to a maximum, the free room of these nodes has beside the room held against it. */
+  public int openSlotsFor(PodInfo pod, int most, Predicate<NodeInfo> counts) {
+    var job = new FreeRoom.Job(emptyCluster.needsOf(pod), amounts.of(pod), most, List.of(), List.of());
+    FreeRoom room = freeRoomFor(job, pod, handle.planning().currentSnapshot());
+    return Math.min(most, room.inBestDomain(
+        node -> counts.test(node.info()) ? Math.min(room.slots(node.free()), room.slots(freeBesideHolds(node, pod))) : 0));
+  }
+
+  /** Returns what is free on a node once the pods for which it is held against this pod have started. */
+  private QueueAmounts freeBesideHolds(FreeRoom.Node node, PodInfo pod) {
+    String name = node.info().name();
+    Map<String, PodInfo> winners = new HashMap<>();
+    nominatedAgainst(name, pod).forEach(winner -> winners.put(winner.uid(), winner));
+    precedence.requestsOn(name, pod, false).stream().map(slot -> slot.arriving().get(0).pod())
+        .forEach(winner -> winners.put(winner.uid(), winner));
+    List<JobRoom> jobs = precedence.jobsOn(name, pod);
+    QueueAmounts vacated = amounts.sumOf(node.info().pods().stream().filter(old -> jobs.stream().anyMatch(job -> job.isVacating(old))));
+    QueueAmounts won = amounts.sumOf(winners.values().stream().filter(winner -> node.info().pod(winner.uid()) == null));
+    return jobs.stream().map(job -> amounts.heldOn(name, job)).reduce(node.free().plus(vacated).minus(won), QueueAmounts::minus);
   }
 
   private FreeRoom.Job jobOf(PodInfo largest, List<PodInfo> pods, @Nullable PodGroupState gang, Snapshot snapshot) {
@@ -446,12 +477,15 @@ public final class PlacementSurvey implements Refusals.Survey {
     return open < room.job().pods() ? byNode.values().stream().findFirst().orElse(null) : null;
   }
 
-  private Optional<Refusal> holdOn(String node, PodInfo pod) {
-    Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
+  private Stream<PodInfo> nominatedAgainst(String node, PodInfo pod) {
+    return handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
+  }
+
+  private Optional<Refusal> holdOn(String node, PodInfo pod) {
     return precedence.requestsOn(node, pod, false).stream().findFirst()
         .map(block -> kinds.kindOf(block.plugin()) == RejectionKind.PLAN ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(block, pod))
-        .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
+        .or(() -> nominatedAgainst(node, pod).findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
         .or(() -> precedence.jobsOn(node, pod).stream().findFirst().map(block -> HeldRoomRefusals.of(block, pod)));
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.app.internal.simulate.replacements;
 
 import static io.berth.app.internal.simulate.GpuStory.job;
+import static io.berth.app.internal.simulate.GpuStory.statefulSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.internal.simulate.CheckedShortcuts;
@@ -10,6 +11,7 @@ import io.berth.app.internal.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -114,6 +116,133 @@ class ReturningJobsScenarioTest {
 
     assertThat(outcome.seconds("bound", "older")).hasSize(2);
     assertThat(outcome.seconds("bound", "younger")).allMatch(start -> start >= outcome.seconds("bound", "older").get(1));
+  }
+
+  /** A borrower fills the first nodes, and its equal waits. So many further nodes open five seconds after the loss at minute 10. */
+  private static GpuStory beforeNodesOpen(GpuStory cluster, Work older, Work younger, int first, int further) {
+    IntStream.range(0, first + further).forEach(_ -> cluster.node(8, ""));
+    IntStream.range(first, first + further).forEach(node -> cluster.step("0s", "cordon: n" + node));
+    cluster.queue("lab", 0).queue("prod", 8).at("1s", older).at("2m", younger);
+    IntStream.range(first, first + further).forEach(node -> cluster.step("10m5s", "uncordon: n" + node));
+    return cluster;
+  }
+
+  private static GpuStory beforeNodesOpen(Work older, int further) {
+    return beforeNodesOpen(new GpuStory(), older, job("younger", "lab", 8), 1, further);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDrainedBorrowerGetsTheNextFreeNodeBeforeItsYoungerEqual(boolean claims) throws IOException {
+    GpuStory cluster = claims ? GpuStory.withClaims() : new GpuStory();
+
+    GpuOutcome outcome = play(beforeNodesOpen(cluster, job("older", "lab", 8), job("younger", "lab", 8), 1, 1).step("10m", "drain: n0"));
+
+    assertThat(outcome.nodes("older")).containsExactly("n0", "n1");
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  @Test
+  void soDoesAReclaimedBorrower() throws IOException {
+    GpuOutcome outcome = play(beforeNodesOpen(job("older", "lab", 8), 1).at("10m", job("owner", "prod", 8).on("n0")));
+
+    assertThat(outcome.nodes("older")).containsExactly("n0", "n1");
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  @Test
+  void soDoesADrainedGang() throws IOException {
+    GpuStory story = beforeNodesOpen(new GpuStory(), job("older", "lab", 4).gang(2), job("younger", "lab", 4).gang(2), 1, 1);
+
+    GpuOutcome outcome = play(story.step("10m", "drain: n0"));
+
+    assertThat(outcome.nodes("older")).containsExactly("n0", "n0", "n1", "n1");
+    assertThat(outcome.starts("younger")).isEmpty();
+  }
+
+  /** A drain leaves one hold for the core and one for the spare members. A reclaim leaves one for all. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void soDoesAnElasticGang(boolean isReclaimed) throws IOException {
+    String minimum = "kai.scheduler/batch-min-member: '2'";
+    GpuStory story = beforeNodesOpen(new GpuStory(), job("older", "lab", 2).pods(4).annotated(minimum),
+        job("younger", "lab", 2).pods(4).annotated(minimum), 1, 1);
+
+    GpuOutcome outcome = play(isReclaimed ? story.at("10m", job("owner", "prod", 8).on("n0")) : story.step("10m", "drain: n0"));
+
+    assertThat(outcome.nodes("older")).filteredOn("n1"::equals).hasSizeGreaterThanOrEqualTo(2);
+    assertThat(outcome.seconds("bound", "younger")).allMatch(start -> start >= outcome.seconds("bound", "older").get(4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void aSmallReservationLeavesTheRestOfItsNodeFree(int opened, boolean youngerStarts) throws IOException {
+    Work agent = statefulSet("agent", "prod", 0).on("n1").spec("tolerations: [{operator: Exists}]");
+    GpuStory story = beforeNodesOpen(job("older", "lab", 8), opened).at("1m", agent).step("10m", "drain: n0")
+        .step("10m", "delete: pod/agent-0, graceful: true");
+
+    assertThat(play(story).seconds("bound", "younger").contains(605)).isEqualTo(youngerStarts);
+  }
+
+  @Test
+  void thatPlaceSurvivesARestart() throws IOException {
+    GpuStory story = beforeNodesOpen(job("older", "lab", 8), 1).step("10m", "drain: n0");
+
+    assertThat(GpuOutcome.withRestart(Duration.ofSeconds(610), story, "15m", folder).nodes("older")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void theYoungerJobSaysForWhichPodItWaits() throws IOException {
+    GpuStory story = GpuStory.nodes(2).queue("lab", 0).step("0s", "cordon: n1").at("1s", job("older", "lab", 8)).step("10m", "drain: n0")
+        .step("10m5s", "uncordon: n1").at("10m6s", job("younger", "lab", 8));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "10m9s", folder);
+
+    assertThat(outcome.message("younger")).contains("the replacement of pod default/older-0-");
+  }
+
+  @Test
+  void theYoungerJobStartsAtOnceIfThereIsRoomForBoth() throws IOException {
+    GpuOutcome outcome = play(beforeNodesOpen(job("older", "lab", 8), 2).step("10m", "drain: n0"));
+
+    assertThat(outcome.seconds("bound", "younger")).containsExactly(605);
+    assertThat(outcome.starts("older")).containsExactly(0, 10);
+  }
+
+  @Test
+  void orIfTheOlderJobCannotUseTheNode() throws IOException {
+    GpuStory story = beforeNodesOpen(job("older", "lab", 8).on("n0"), 1).step("10m", "drain: n0");
+
+    assertThat(play(story).seconds("bound", "younger")).containsExactly(605);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Failed, younger", "TerminatingOrFailed, older"})
+  void aSlowStopCostsThePlaceOnlyIfTheJobAwaitsIt(String policy, String winner) throws IOException {
+    Work older = job("older", "lab", 8).spec("terminationGracePeriodSeconds: 3600").podReplacementPolicy(policy);
+
+    assertThat(play(beforeNodesOpen(older, 1).step("10m", "drain: n0")).nodes(winner)).endsWith("n1");
+  }
+
+  @Test
+  void aLongGracePeriodCostsNothingOnceThePodHasGone() throws IOException {
+    Work older = job("older", "lab", 8).spec("terminationGracePeriodSeconds: 3600").podReplacementPolicy("Failed");
+
+    GpuOutcome outcome = play(beforeNodesOpen(older, 1).step("10m", "drain: n0").step("10m2s", "finish: pod/older-*, exitCode: 143"));
+
+    assertThat(outcome.nodes("older")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void orIfTheOlderJobHasCrashedAndKeepsItsOwnNode() throws IOException {
+    assertThat(play(beforeNodesOpen(job("older", "lab", 8), 1).step("10m", CRASH)).seconds("bound", "younger")).containsExactly(605);
+  }
+
+  @Test
+  void theYoungerJobStartsWhenTheDrainedJobIsDeleted() throws IOException {
+    GpuStory story = beforeNodesOpen(job("older", "lab", 8), 1).step("10m", "drain: n0").step("10m7s", "delete: job/older");
+
+    assertThat(play(story).seconds("bound", "younger")).singleElement().satisfies(at -> assertThat(at).isBetween(607, 610));
   }
 
   /** A gang of a short Job and two workers, which stop at once. */
