@@ -15,7 +15,7 @@ SHORTER = {"gpu-cluster": {"FairShare": {"defaultReclaimMinRuntime": "20s", "def
                            "StaleGangEviction": {"stalenessGracePeriod": "50s", "startErrorPeriod": "60s"}},
            "opsche": {"OPSche": {"minPendingTime": "10s", "periodicInterval": "2s"}}}
 INTERRUPTIONS = ["handover", "restart", "crash"]
-GROUPS = ["gpu", *INTERRUPTIONS, "opsche", "both", "lws", "shipped"]
+GROUPS = ["gpu", "late", *INTERRUPTIONS, "opsche", "both", "lws", "shipped"]
 
 
 class Bench(live.bench.Bench):
@@ -42,7 +42,7 @@ class Bench(live.bench.Bench):
 
     def play_group(self, group, names):
         self.group, self.barrier = group, threading.Barrier(len(names))
-        user = "gpu" if group in INTERRUPTIONS else group
+        user = "gpu" if group in ("late", *INTERRUPTIONS) else group
         if user != self.user:
             while self.running:
                 self.stop()

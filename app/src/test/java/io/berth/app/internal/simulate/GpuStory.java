@@ -21,6 +21,7 @@ public final class GpuStory {
   private final Map<String, String> argsByPlugin = new TreeMap<>();
   private String plugins = "GpuCluster";
   private String disabled = "";
+  private String otherProfiles = "";
   private boolean claims;
   private boolean extendedResource;
   private int nodes;
@@ -169,6 +170,12 @@ public final class GpuStory {
     return this;
   }
 
+  /** Adds the plain profile {@code default-scheduler}. */
+  public GpuStory withDefaultProfile() {
+    otherProfiles = "  - schedulerName: default-scheduler\n";
+    return this;
+  }
+
   public GpuStory without(String plugin) {
     disabled = "        disabled: [{name: " + plugin + "}]\n";
     return this;
@@ -195,7 +202,7 @@ public final class GpuStory {
     String entries = argsByPlugin.entrySet().stream().map(entry -> "{name: " + entry.getKey() + ", args: {" + entry.getValue() + "}}")
         .collect(Collectors.joining(", ", "    pluginConfig: [", "]\n"));
     String shipped = Files.readString(GpuInput.GPU_CLUSTER).replace("name: GpuCluster", "name: " + plugins);
-    Path config = Files.writeString(folder.resolve("config.yaml"), shipped + disabled + entries);
+    Path config = Files.writeString(folder.resolve("config.yaml"), shipped + disabled + entries + otherProfiles);
     Path steps = Files.writeString(folder.resolve("script.yaml"), script);
     List<String> files = List.of("--config", config.toString(), "--script", steps.toString());
     Ran ran = objects.run(command, Stream.of(files, options, List.of(more)).flatMap(List::stream).toArray(String[]::new));

@@ -5,8 +5,6 @@ import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.SetMaps;
 import io.berth.objects.internal.workloads.ControllerRef;
-import io.berth.queues.internal.fairshare.QuotaStanding;
-import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -507,20 +505,18 @@ public final class Vacancies {
     byQueue.forEach((queue, all) -> giveUpAboveQuota(queue, all.stream().filter(Vacancy::isHeld).toList()));
   }
 
-  /** The pods that a reclaim would take before a replica do not count for it. */
   private void giveUpAboveQuota(String name, List<Vacancy> held) {
-    QueueInfo queue = queues.accounting().tree().queue(name);
-    QueueUsage usage = held.stream().map(Vacancy::usage).reduce(queues.planned().of(name), QueueUsage::plus);
-    Map<Integer, QueueAmounts> below = new HashMap<>();
+    var quota = new HeldQuota(queues, name, held.stream().map(Vacancy::usage).reduce(QueueUsage.ZERO, QueueUsage::plus));
     for (Vacancy each : held) {
-      QueueAmounts used = each.membership.preemptible()
-          ? usage.allocated().minus(below.computeIfAbsent(each.priority, priority -> queues.placed().chargesBelow(name, priority)))
-          : usage.allocatedNonPreemptible();
-      if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.room())) != null) {
+      if (quota.dropIfAbove(each.room(), each.membership.preemptible(), each.priority)) {
         giveUp(each);
-        usage = usage.minus(each.usage());
       }
     }
+  }
+
+  /** Returns the usage of the held places in a queue. */
+  public QueueUsage heldIn(String queue) {
+    return held.get(new Scope(queue, "", ""));
   }
 
   private QueueUsage sumIn(String queue, Predicate<Vacancy> counts) {

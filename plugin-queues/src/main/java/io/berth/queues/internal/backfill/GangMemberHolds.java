@@ -118,10 +118,14 @@ final class GangMemberHolds {
     return isAccident(pod) && !gang.wasEvicted();
   }
 
-  /** Returns whether a pod leaves for another reason than an eviction. Only the leader can tell its own use of that API from a drain. */
+  /** Returns whether a pod of a served profile leaves for another reason than an eviction. */
   boolean isAccident(PodInfo pod) {
-    boolean mayBeVictim = leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod);
-    return isServed.test(pod) && !handle.room().isVictim(pod) && !mayBeVictim;
+    return isServed.test(pod) && !mayBeVictim(pod);
+  }
+
+  /** Returns whether a scheduler may have evicted the pod. Only the leader can tell its own use of the Eviction API from a drain. */
+  boolean mayBeVictim(PodInfo pod) {
+    return handle.room().isVictim(pod) || (leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod));
   }
 
   private void lost(IndexedGroup gang, PodInfo pod) {

@@ -71,8 +71,13 @@ final class ReplicaDeadlines {
   }
 
   private Instant endOf(Vacancy place) {
-    Instant extended = Collections.min(List.of(place.creatable().plus(period), place.due().plus(LONGEST_EXTENSION)));
-    return Collections.max(List.of(place.due().plus(period), extended));
+    return endOf(place.creatable(), place.due(), period);
+  }
+
+  /** Returns the end of a hold whose old pod is due to have gone at one time, and whose replacement can be created at another. */
+  static Instant endOf(Instant creatable, Instant due, Duration period) {
+    Instant extended = Collections.min(List.of(creatable.plus(period), due.plus(LONGEST_EXTENSION)));
+    return Collections.max(List.of(due.plus(period), extended));
   }
 
   /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */

@@ -91,6 +91,7 @@ final class ReplicaHolds {
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
   private final VacancyMatcher matcher;
+  private final SystemPodHolds systemPods;
   private final Alarm alarm;
   private final List<StoredHeir> storedHeirs = new ArrayList<>();
   private final Set<GivenUpNode> givenUpNodes = new HashSet<>();
@@ -117,6 +118,7 @@ final class ReplicaHolds {
     matcher = new VacancyMatcher(handle, services.shortcutCheck, queues, pods, sizes, this::retry);
     heirs = new ReplicaHeirs(handle, services.room, vacancies, sizes, matcher);
     queues.sizes().findWith(new ReplicaPredecessors(handle, services.held, queues, pods, matcher, sizes)::of);
+    systemPods = new SystemPodHolds(handle, services.held, memberHolds, period, this::reviewSoon);
     pods.addListener(this::charged);
     services.held.onChange(this::holdChanged);
     services.storedState.add("givenUpNodes", GivenUpNode.class,
@@ -158,6 +160,7 @@ final class ReplicaHolds {
     candidates.forEach(pod -> heirs.fillWithRest(pod, isRebuilt));
     vacancies.services().forEach(service -> hold(matcher.renew(service)));
     candidates.forEach(this::fillIfStateIsOutdated);
+    systemPods.takeOver();
   }
 
   /** After two quick changes, the heir of a terminating pod has left a vacancy too. */
@@ -338,6 +341,10 @@ final class ReplicaHolds {
 
   private void hold(Set<Vacancy> changedPlaces) {
     room.update(changedPlaces);
+    reviewSoon();
+  }
+
+  private void reviewSoon() {
     alarm.ringBy(handle.timers().now().plus(REVIEW_DELAY));
   }
 
@@ -346,6 +353,10 @@ final class ReplicaHolds {
       return;
     }
     Instant now = handle.timers().now();
+    systemPods.review(now);
+    if (!systemPods.isEmpty()) {
+      alarm.ringBy(now.plus(REVIEW_INTERVAL));
+    }
     List<String> services = vacancies.services();
     services.forEach(this::removeExpired);
     vacancies.giveUpAboveQuota();

@@ -11,6 +11,7 @@ import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
+import io.berth.queues.internal.backfill.HoldParts.Part;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKinds;
@@ -23,7 +24,6 @@ import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. Each change
- * replaces a hold, so the nodes of a large service are divided into parts with holds of their own.
+ * The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. A large
+ * service has these for each of its {@link HoldParts}.
  *
  * <p>{@link ReplicaHolds} decides which vacancies are held and for how long, and {@link Vacancies#accessOf} who may pass. This class makes
  * the holds follow those decisions. For each place of a part, the first rule that applies decides:
@@ -53,7 +53,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaRoom {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final int NODES_IN_A_PART = 16;
 
   private final Handle handle;
   private final StoredState storedState;
@@ -63,27 +62,13 @@ final class ReplicaRoom {
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final GangMemberHolds memberHolds;
-  private final Map<String, Parts> partsByService = new HashMap<>();
+  private final HoldParts parts = new HoldParts();
   /** The holds on nodes, by the name of their part. */
   private final Map<String, JobRoom> byPart = new HashMap<>();
   /** The holds for quota without a node, by the name of their part. */
   private final Map<String, JobRoom> quotaByPart = new HashMap<>();
   /** The parts whose kept-out pods are due for a retry. */
   private final Batch changedParts;
-
-  /** The parts of one service. A node stays in its part as long as the service has a vacancy there. */
-  private record Parts(Map<String, Part> byNode, List<Part> all) {}
-
-  private static final class Part {
-    final String service;
-    final String name;
-    final List<String> nodes = new ArrayList<>();
-
-    Part(String service, int number) {
-      this.service = service;
-      this.name = number == 1 ? service : service + " (part " + number + ")";
-    }
-  }
 
   ReplicaRoom(Handle handle, SchedulerServices services, SchedulerQueues queues, GangMemberHolds memberHolds) {
     this.handle = handle;
@@ -99,9 +84,9 @@ final class ReplicaRoom {
 
   /** Brings the holds up to date after these places have changed, or were removed. */
   void update(Collection<Vacancy> places) {
-    List<Part> parts = places.stream().map(this::partOf).distinct().toList();
-    parts.forEach(this::updatePart);
-    parts.forEach(this::dropUnusedNodes);
+    List<Part> changed = places.stream().map(place -> parts.of(place.replica.service(), place.pod().nodeName())).distinct().toList();
+    changed.forEach(this::updatePart);
+    changed.forEach(part -> parts.dropNodes(part, node -> placesOn(node, part).findAny().isEmpty()));
     recountHoldsOfGangs(places);
   }
 
@@ -116,31 +101,8 @@ final class ReplicaRoom {
     }
   }
 
-  private void dropUnusedNodes(Part part) {
-    List<String> unused = part.nodes.stream().filter(node -> placesOn(node, part).findAny().isEmpty()).toList();
-    part.nodes.removeAll(unused);
-    partsByService.computeIfPresent(part.service, (service, parts) -> {
-      unused.forEach(parts.byNode::remove);
-      return parts.byNode.isEmpty() ? null : parts;
-    });
-  }
-
   private Stream<Vacancy> placesOn(String node, Part part) {
     return vacancies.on(node).stream().filter(each -> each.replica.service().equals(part.service));
-  }
-
-  /** Returns the part of the place's node. A new node joins the first part with space, or begins another if all are full. */
-  private Part partOf(Vacancy place) {
-    String service = place.replica.service();
-    Parts parts = partsByService.computeIfAbsent(service, _ -> new Parts(new HashMap<>(), new ArrayList<>()));
-    return parts.byNode.computeIfAbsent(place.pod().nodeName(), node -> {
-      if (parts.byNode.size() == NODES_IN_A_PART * parts.all.size()) {
-        parts.all.add(new Part(service, parts.all.size() + 1));
-      }
-      Part part = parts.all.stream().filter(each -> each.nodes.size() < NODES_IN_A_PART).findFirst().orElseThrow();
-      part.nodes.add(node);
-      return part;
-    });
   }
 
   private void updatePart(Part part) {

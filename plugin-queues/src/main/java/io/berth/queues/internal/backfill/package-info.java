@@ -17,7 +17,8 @@
  *       those that are above the quota or of no use.
  * </ol>
  *
- * <p>{@code StoredVacancy} and {@code StoredHeir} carry the held places to the next leader.
+ * <p>{@code StoredVacancy} and {@code StoredHeir} carry the held places to the next leader. {@code SystemPodHolds} has the places of
+ * DaemonSets and of system-critical replicas.
  */
 @NullMarked
 package io.berth.queues.internal.backfill;

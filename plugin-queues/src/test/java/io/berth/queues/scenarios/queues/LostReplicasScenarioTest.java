@@ -35,6 +35,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -114,6 +116,28 @@ final class LostReplicasScenarioTest {
   private static PodFixture member(String name, String podGroup) {
     return replica(name, "StatefulSet").label("leaderworkerset.sigs.k8s.io/name", "llm")
         .label("leaderworkerset.sigs.k8s.io/group-index", "0").annotation(KaiPodGroup.ANNOTATION, podGroup);
+  }
+
+  /** Another scheduler has placed the pod, and the controller is late with the next one. */
+  @ParameterizedTest
+  @CsvSource({"false, true, true", "true, true, false", "true, false, true"})
+  void aDaemonSetKeepsItsRoomUnlessItIsKnownToBeDeleted(boolean isDeleted, boolean mayRead, boolean isHeld) {
+    mayReadOwners = mayRead;
+    DaemonSet agents = new DaemonSetBuilder().withNewMetadata().withNamespace("default").withName("agent").endMetadata().build();
+    Pod agent = in("owner", "agent-a", 2).withoutUid().ownerReference("apps/v1", "DaemonSet", "agent")
+        .terminationGracePeriodSeconds(600).on("n0").obj();
+    agent.getMetadata().getLabels().clear();
+    agent.getSpec().setSchedulerName("other");
+    begin(agents, agent, in("owner", "filler", 2).on("n1").obj());
+    if (isDeleted) {
+      cluster.remove(agents);
+    }
+
+    end("agent-a");
+
+    assertThat(bound().contains("guest")).isNotEqualTo(isHeld);
+    time.advance(Duration.ofSeconds(130));
+    assertThat(bound()).contains("guest");
   }
 
   /** The new leader takes the node of the old worker. With a minimum of 1, it starts before its worker exists. */

@@ -51,6 +51,8 @@ final class WorkloadFields {
   private static final Field DEPLOYMENT = object(
       "metadata", metadata("deployment"),
       "spec", object("replicas", amount(), "paused", amount(), "selector", SELECTOR, "template", TEMPLATE));
+  private static final Field DAEMON_SET =
+      object("metadata", metadata("daemonset"), "spec", object("selector", SELECTOR, "template", TEMPLATE));
   private static final Field FAILURE_RULE = object(
       "action", oneOf("Ignore", "Count", "FailJob", "FailIndex"), "onPodConditions", RecordedFields.conditions("DisruptionTarget"));
   private static final Field JOB = object(
@@ -83,6 +85,7 @@ final class WorkloadFields {
     return switch (kind.kind()) {
       case "Job" -> JOB;
       case "Deployment" -> DEPLOYMENT;
+      case "DaemonSet" -> DAEMON_SET;
       case "RayJob" -> object("metadata", metadata("owner"), "spec", RAY_JOB_SPEC);
       default -> object("metadata", metadata("owner"));
     };

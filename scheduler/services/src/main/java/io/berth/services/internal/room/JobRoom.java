@@ -59,7 +59,7 @@ public final class JobRoom implements RoomHold {
     LOST_MEMBERS,
     /** A job keeps its place in its team's line until its controller has replaced its pods. Created by {@code LostJobHolds}. */
     LOST_JOB,
-    /** A service awaits the replacements of its replicas. Created by {@code ReplicaRoom}. */
+    /** A service awaits the replacements of its replicas. Created by {@code ReplicaRoom} and {@code SystemPodHolds}. */
     REPLICAS,
     /** A job has started with one pod, and has yet to create the others. Created by {@code LaterPods}. */
     LATER_PODS,

@@ -20,9 +20,12 @@ import io.berth.objects.internal.workloads.RayPods;
 import io.berth.objects.internal.workloads.ReplicaNames;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.WatchedJobs;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
@@ -57,14 +60,26 @@ public final class PodControllers {
       Comparator.comparingLong(PodControllers::revisionOf).thenComparing(PodControllers::creationOf);
 
   private final Handle handle;
-  private final WatchedDeployments deployments;
+  /** In the gap of {@code Recreate}, no ReplicaSet shows the pods that a Deployment wants. */
+  private final WatchedGoals<Deployment, Goal> deployments;
+  private final WatchedGoals<DaemonSet, DaemonGoal> daemonSets;
   private final Informer<ReplicaSet> replicaSets;
   private final Lister<StatefulSet> statefulSets;
+  private final Lister<Node> nodes;
   /** The ReplicaSets of each Deployment by name, by the Deployment's {@code namespace/name}. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
   /** By the UID of a ReplicaSet. */
   private final Map<String, Steps> latestSteps = new HashMap<>();
   private boolean readsDeployments;
+
+  /** The pods that a Deployment wants. {@code nextPod} is as in {@link NextPods}, and {@code null} while the rollout is paused. */
+  private record Goal(int replicas, @Nullable PodSpec nextPod) {
+    static Optional<Goal> of(Deployment deployment) {
+      return Optional.ofNullable(deployment.getSpec())
+          .map(spec -> new Goal(deployment.isMarkedForDeletion() ? 0 : requireNonNullElse(spec.getReplicas(), 1),
+              requireNonNullElse(spec.getPaused(), false) ? null : NextPods.of(spec.getTemplate())));
+    }
+  }
 
   /**
    * A series of steps of a rollout: a pod gets a node, or a rollback makes its revision the latest again. Only the first ten minutes of a
@@ -90,7 +105,7 @@ public final class PodControllers {
    * The identity that a pod of a service shares with its replacement.
    *
    * @param service words such as {@code Deployment team/llm}
-   * @param position the name of a StatefulSet's pod; or that of a Deployment, whose pods stand in for each other
+   * @param position the name of a StatefulSet's pod; that of a Deployment, whose pods stand in for each other; or a DaemonSet's node
    */
   public record Replica(String service, String position) {
     /** Returns whether both belong to one StatefulSet, outside of a LeaderWorkerSet. */
@@ -101,9 +116,11 @@ public final class PodControllers {
 
   private PodControllers(Handle handle) {
     this.handle = handle;
-    deployments = new WatchedDeployments(handle);
+    deployments = new WatchedGoals<>(handle, Deployment.class, Goal::of);
+    daemonSets = new WatchedGoals<>(handle, DaemonSet.class, set -> Optional.of(DaemonGoal.of(set)));
     replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
     statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
+    nodes = handle.lister(ResourceKind.NODES);
     FitCheckLink fitCheck = FitCheckLink.of(handle);
     replicaSets.addHandler(new ResourceEventHandler<>() {
       @Override
@@ -173,6 +190,37 @@ public final class PodControllers {
     return replica == null || parent == null ? replica : new Replica("LeaderWorkerSet " + pod.namespace() + "/" + parent, replica.position);
   }
 
+  /** Returns the identity of a DaemonSet's pod that has its node, or of a system-critical replica, or else {@code null}. */
+  public @Nullable Replica systemReplicaOf(PodInfo pod) {
+    if (!isDaemon(pod)) {
+      return pod.isSystemCritical() ? replicaOf(pod) : null;
+    }
+    return pod.nodeName().isEmpty() ? null : new Replica("DaemonSet " + daemonSetOf(pod), pod.nodeName());
+  }
+
+  /** Returns whether a pod, with or without a node, is one of those of this {@link Replica#service}. */
+  public boolean isSystemPodOf(String service, PodInfo pod) {
+    Replica replica = systemReplicaOf(pod);
+    return isDaemon(pod) ? service.equals("DaemonSet " + daemonSetOf(pod)) : replica != null && replica.service.equals(service);
+  }
+
+  private static String daemonSetOf(PodInfo pod) {
+    return pod.namespace() + "/" + requireNonNull(OwnerReferences.controllerOf(pod.pod())).getName();
+  }
+
+  /** Has DaemonSets watched from now on, if the pod belongs to one. kube-scheduler's role does not allow that. */
+  public void readDaemonSetOf(PodInfo pod) {
+    if (isDaemon(pod)) {
+      daemonSets.watch();
+    }
+  }
+
+  private boolean isWantedByDaemonSet(PodInfo pod) {
+    Node node = nodes.get("", pod.nodeName());
+    DaemonGoal goal = daemonSets.goalOf(daemonSetOf(pod));
+    return node != null && (goal == null ? !daemonSets.isComplete() : goal.wantsPodOn(NodeInfo.of(node), handle.featureGates()));
+  }
+
   /** Returns the index of the pod's group in its LeaderWorkerSet, or {@code null}. */
   public static @Nullable String groupIndexOf(PodInfo pod) {
     return pod.labels().get(GROUP_INDEX_LABEL);
@@ -184,16 +232,19 @@ public final class PodControllers {
     if ("StatefulSet".equals(owner.getKind())) {
       return isWantedByStatefulSet(pod, owner) ? 1 : 0;
     }
+    if (isDaemon(pod)) {
+      return isWantedByDaemonSet(pod) ? 1 : 0;
+    }
     return replicaSets.isAvailable() ? desiredReplicasOf(replica.position, replicaSetOf(pod)) : Integer.MAX_VALUE;
   }
 
   private int desiredReplicasOf(String deployment, @Nullable ReplicaSet own) {
-    WatchedDeployments.Goal goal = goalOf(deployment, own);
+    Goal goal = goalOf(deployment, own);
     return goal == null ? notedReplicasOf(deployment, own) : goal.replicas();
   }
 
   /** A Rollout may take its template from a Deployment of the same name, which has no replicas. */
-  private WatchedDeployments.@Nullable Goal goalOf(String deployment, @Nullable ReplicaSet own) {
+  private @Nullable Goal goalOf(String deployment, @Nullable ReplicaSet own) {
     return own != null && OwnerReferences.hasControllerOfKind(own, "Deployment") ? deployments.goalOf(deployment) : null;
   }
 
@@ -222,7 +273,7 @@ public final class PodControllers {
   public boolean reportsMissingPods(Replica replica, PodInfo pod) {
     OwnerReference owner = requireNonNull(OwnerReferences.controllerOf(pod.pod()));
     if (!"StatefulSet".equals(owner.getKind())) {
-      return revisionsOf(replica.position).anyMatch(PodControllers::lacksPods);
+      return !isDaemon(pod) && revisionsOf(replica.position).anyMatch(PodControllers::lacksPods);
     }
     return Stream.of(owner.getName(), pod.labels().getOrDefault(LEADER_WORKER_SET_LABEL, owner.getName()))
         .anyMatch(name -> lacksReadyPods(statefulSets.get(pod.namespace(), name)));
@@ -253,7 +304,7 @@ public final class PodControllers {
     if (own == null) {
       return plainStatefulSetOf(pod).filter(set -> !isUpToDate(pod, set)).map(StatefulSet::getSpec).map(NextPods::of).orElse(null);
     }
-    WatchedDeployments.Goal goal = goalOf(replica.position, own);
+    Goal goal = goalOf(replica.position, own);
     PodSpec next = goal == null ? null : goal.nextPod();
     return own.getSpec() != null && Objects.equals(next, NextPods.of(own.getSpec().getTemplate())) ? null : next;
   }

@@ -206,7 +206,7 @@ public final class RoomPrecedence {
 
   /** Returns the jobs' holds that apply to the pod, on any node but its {@linkplain HeldRoom#ownNode own}. */
   public List<JobRoom> jobsAgainst(PodInfo pod) {
-    if (held.jobs().isEmpty()) {
+    if (!hasJobsAgainst(pod)) { // the pods of a DaemonSet's rollout are many, and so are their holds
       return List.of();
     }
     List<JobRoom> against = new ArrayList<>(held.jobs());
