@@ -48,6 +48,7 @@ public final class Vacancies {
   private final Handle handle;
   private final RoomControl room;
   private final SchedulerQueues queues;
+  private final GrownPods grown;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
   private final Map<String, Set<Vacancy>> byQueue = new LinkedHashMap<>();
@@ -75,7 +76,12 @@ public final class Vacancies {
     this.handle = handle;
     this.room = room;
     this.queues = queues;
+    grown = new GrownPods(handle, this);
     shortcutCheck.addAudit(() -> allSums.forEach(sums -> sums.audit(shortcutCheck, each -> "the vacancy of pod " + each.pod.key())));
+  }
+
+  public GrownPods grown() {
+    return grown;
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
@@ -97,6 +103,7 @@ public final class Vacancies {
       SetMaps.add(byQueue, vacancy.membership.queue(), vacancy);
       byService.computeIfAbsent(vacancy.replica.service(), _ -> new CopyOnWriteArrayList<>()).add(vacancy);
       setHeir(vacancy, null);
+      grown.added(vacancy);
     }
   }
 
@@ -111,6 +118,7 @@ public final class Vacancies {
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
     byUid.remove(vacancy.pod.uid());
+    grown.removed(vacancy);
     SetMaps.remove(byNode, vacancy.pod.nodeName(), vacancy);
     SetMaps.remove(byQueue, vacancy.membership.queue(), vacancy);
     SetMaps.remove(unfilled, vacancy.replica, vacancy);
@@ -195,6 +203,7 @@ public final class Vacancies {
     List<Vacancy> both = List.of(one, other);
     both.forEach(each -> SetMaps.remove(byNode, each.pod.nodeName(), each));
     one.swapWith(other);
+    grown.swapped(one, other);
     both.forEach(each -> SetMaps.add(byNode, each.pod.nodeName(), each));
     both.forEach(listener);
   }

@@ -10,6 +10,7 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.queues.internal.accounting.GrownPods;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
@@ -129,6 +130,8 @@ final class ReplicaHolds {
         entries -> entries.forEach(this::restore));
     services.storedState.add("replicaHeirs", StoredHeir.class,
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
+    vacancies.grown().follow(services.storedState::changed);
+    services.storedState.add("grownPods", GrownPods.Stored.class, vacancies.grown()::save, vacancies.grown()::restore);
   }
 
   boolean holdsQuotaWithoutNode() {
@@ -227,6 +230,9 @@ final class ReplicaHolds {
     boolean hadNode = before != null && before.allocated();
     boolean isWinner = handle.room().reservationOf(pod) != null;
     matcher.podChanged(charge.key(), pod, after != null && !after.allocated() && !isWinner);
+    if (after == null || after.allocated()) {
+      vacancies.grown().noLongerWaits(pod);
+    }
     if (after == null && hadNode) {
       left(charge.key(), pod);
     } else if (charge.allocated() && !hadNode && (!isWinner || !vacancies.filledBy(pod).isEmpty())) {
@@ -386,6 +392,7 @@ final class ReplicaHolds {
       case AWAITS_OTHER_SIZE -> isGone(place); // the rollout has yet to reach the pod that needs it
       case NEEDLESS, GIVEN_UP -> !isGone(place) && place.heir() == null && isAnyAwaited;
     });
+    expired.forEach(place -> vacancies.grown().expires(place, () -> matcher.waitingIn(place.replica)));
     expired.forEach(vacancies::remove);
     expired.stream().map(each -> each.replica).distinct().forEach(matcher::retryAllIn);
   }

@@ -222,10 +222,14 @@ final class ReplicaRoom {
     return devices;
   }
 
-  /** Returns the places that none of their pending pods could use, even once the leaving pods have gone. */
+  /**
+   * Returns the places that none of their pending pods could use, even once the leaving pods have gone. A resize makes no place useless,
+   * or the scheduler itself would hand that room to it.
+   */
   Set<Vacancy> uselessAmong(List<Vacancy> places, Function<Vacancy, List<PodInfo>> replacements) {
+    List<PodInfo> grown = places.stream().flatMap(place -> vacancies.grown().takersOf(place).stream()).distinct().toList();
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).without(queues.planned().leaving())
-        .without(queues.ended().all());
+        .without(queues.ended().all()).without(grown);
     Collection<List<Vacancy>> byPosition =
         places.stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList())).values();
     return view.trial(handle, trial -> {

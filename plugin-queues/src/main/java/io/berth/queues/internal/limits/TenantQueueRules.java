@@ -11,6 +11,7 @@ import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,11 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
   @Override
   public List<String> ownersOf(PodInfo pod) {
     return queues.vacancies().ownersOf(pod);
+  }
+
+  @Override
+  public Set<String> nodesHeldBesideResizes(PodInfo pod) {
+    return queues.vacancies().grown().nodesHeldFor(pod);
   }
 
   @Override

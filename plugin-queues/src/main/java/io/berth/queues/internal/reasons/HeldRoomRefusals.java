@@ -33,6 +33,12 @@ public final class HeldRoomRefusals {
     return WaitMessage.PREDECESSOR.refusal("replica", on(node.isEmpty() ? List.of() : List.of(node)));
   }
 
+  /** Returns the sentence for a replica whose predecessor's room this pod has grown into. */
+  static String takenByResize(PodInfo grown, PodInfo replica) {
+    String name = grown.namespace().equals(replica.namespace()) ? "pod " + grown.key() : "a pod in another namespace";
+    return "The resize of " + name + " takes the room of the previous replica" + on(List.of(grown.nodeName())) + ".";
+  }
+
   private static String on(List<String> nodes) {
     return nodes.isEmpty() ? "" : " on " + Figures.nodes(nodes, NAMED_NODES);
   }

@@ -207,6 +207,11 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   @Override
   public String wastedRoom(PodInfo pod) {
+    Optional<PodInfo> grown = queues == null ? Optional.empty() : queues.vacancies().grown().blamedBy(pod);
+    return grown.map(taker -> HeldRoomRefusals.takenByResize(taker, pod)).orElseGet(() -> wastedByFractions(pod));
+  }
+
+  private String wastedByFractions(PodInfo pod) {
     UnusedReservations reservations = queues == null ? null : queues.unusedReservations();
     if (reservations == null || !reservations.hasAnyReservation()
         || refusals.lastAnswers(pod, Remedy.PLACEMENT).stream().noneMatch(PlacementRefusals::lacksGpus)) {

@@ -64,6 +64,8 @@ import org.slf4j.LoggerFactory;
  * The attempt of one job to reclaim. It puts up to three offers to the {@link VictimSearch}, and takes the first result: the units of other
  * queues; the same, of which those of the job's siblings {@linkplain Entitlement free quota}; and these together with the lower priorities of
  * its own queue. If that last choice has only own victims, it is left to the plugins that preempt.
+ *
+ * <p>A replica whose room a resize has taken tries the {@link GrownVictims} before these offers.
  */
 final class ReclaimAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(ReclaimAttempt.class);
@@ -182,12 +184,29 @@ final class ReclaimAttempt {
     if (!job.isComplete()) {
       return new Refused(blocked ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
     }
-    Outcome alone = blocked ? new Refused(Refusal.NOT_NEEDED) : reclaimAlone();
+    Outcome alone = blocked ? new Refused(Refusal.NOT_NEEDED) : evictGrownPods().orElseGet(this::reclaimAlone);
     if (!(alone instanceof Refused refused) || !(blocked || refused.alone.isNeeded())) {
       return alone;
     }
     Outcome mixed = reclaimWithPreemption();
     return mixed instanceof Refused too ? new Refused(refused.alone, refused.lacksVictims, too.alone) : mixed;
+  }
+
+  /** Returns nothing if the job needs no victims, since the usual offers know all room that is free or coming free. */
+  private Optional<Outcome> evictGrownPods() {
+    var rule = new GrownVictims(shared, givers, job);
+    List<PricedUnit> units = rule.units();
+    if (units.isEmpty() || job.core().stream().anyMatch(member -> refusalOf(member) != null)) {
+      return Optional.empty();
+    }
+    WaitingJob waiting = job.asWaiting();
+    var trials = new PlanningTrials(givers.inventory, waiting, TrialView.REAL, leavingToCountOn(), refusers, steps);
+    Choice choice = fitsAlready(waiting, trials) ? null : VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps).choice();
+    if (choice == null || choice.victims().isEmpty()) {
+      return Optional.empty();
+    }
+    var only = new Explained(choice, rule.explain(choice));
+    return Optional.of(new Found(choice, only.reclaims, false, BorrowedRoom.NONE, List.of(), BigDecimal.ZERO, () -> only));
   }
 
   /** The second offer has all units of the first, so its refusal is the one that explains the wait. */
@@ -272,7 +291,7 @@ final class ReclaimAttempt {
   /** Returns whether the attempt may get as far as a search, whose refusal also holds for equal pods. */
   boolean mayBeShared() {
     return (job.hasLowerPriorities(queues) || entitlement(Entitlement.Scope.NONE).check().excess() == null)
-        && refusalOf(job.head()) == null;
+        && queues.vacancies().grown().takersFrom(job.head()).isEmpty() && refusalOf(job.head()) == null;
   }
 
   /** Returns why the job may not ask at all, or {@code null}. */

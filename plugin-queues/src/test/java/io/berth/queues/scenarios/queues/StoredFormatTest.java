@@ -56,7 +56,7 @@ final class StoredFormatTest {
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
     "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs",
-    "nonPreemptingJobs"})
+    "nonPreemptingJobs", "grownPods"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -91,6 +91,7 @@ final class StoredFormatTest {
           "lostJobs": [{"gang": "j", "pods": [{"metadata": {"name": "q", "namespace": "n", "uid": "q"}, "spec": {"nodeName": "n"}}],
             "devices": {"q": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}],
           "grownGangs": [{"gang": "g", "running": 3}],
+          "grownPods": [{"oldUid": "r", "key": "n/g", "uid": "g", "milliCpus": 1, "bytes": 1}],
           "startErrors": [{"pod": "u", "since": "TIME"}],
           "yieldingGangs": [{"gang": "g", "reason": "ImagePullBackOff", "until": "TIME"}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],

@@ -31,10 +31,12 @@ import io.berth.services.internal.base.DefaultScore;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SizeByNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +65,13 @@ public final class NodeResourcesFit
 
   private static final StateKey<FitRequest> PRE_FILTER = StateKey.of("PreFilter" + NAME);
   private static final StateKey<ResizeFit> RESIZE = StateKey.of("Resize" + NAME);
+  private static final StateKey<ReplacementFit> REPLACEMENT = StateKey.of("Replacement" + NAME);
   private static final StateKey<ScoredRequest> PRE_SCORE = StateKey.of("PreScore" + NAME);
 
   private final FitRequests requests;
   private final AllocationScorer scorer;
   private final FitHints hints;
+  private final Supplier<QueueRules> queueRules;
   private final EffectiveRequests effectiveRequests;
   private final EffectiveRequests ofKubelet;
   private final boolean defaultStrategy;
@@ -84,6 +88,7 @@ public final class NodeResourcesFit
     scorer = AllocationScorer.of(args.scoringStrategy(), classes);
     defaultStrategy = args.scoringStrategy().equals(ScoringStrategy.DEFAULT);
     hints = new FitHints(classes);
+    queueRules = SchedulerServices.of(handle).queueRules;
     effectiveRequests = handle.effectiveRequests();
     ofKubelet = handle.featureGates().enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES) ? ExtraResources.COUNTING
         : EffectiveRequests.upstream();
@@ -132,6 +137,10 @@ public final class NodeResourcesFit
     if (pod.resizeDeferred()) {
       state.write(RESIZE, new ResizeFit(state.read(PRE_FILTER), pod, snapshot.node(pod.nodeName()), effectiveRequests, ofKubelet));
     }
+    Set<String> besideResizes = queueRules.get().nodesHeldBesideResizes(pod);
+    if (!besideResizes.isEmpty()) {
+      state.write(REPLACEMENT, new ReplacementFit(state.read(PRE_FILTER), besideResizes, effectiveRequests));
+    }
     return PreFilterDecision.ALL_NODES;
   }
 
@@ -140,12 +149,13 @@ public final class NodeResourcesFit
     if (pod.resizeDeferred() && node.pod(pod.uid()) != null) {
       return state.read(RESIZE).check(pod, node);
     }
-    return state.read(PRE_FILTER).check(node);
+    ReplacementFit ofReplica = state.find(REPLACEMENT);
+    return ofReplica == null ? state.read(PRE_FILTER).check(node) : ofReplica.check(node);
   }
 
   @Override
   public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
-    return pod.resizeDeferred() ? null : state.read(PRE_FILTER).signature();
+    return pod.resizeDeferred() || state.find(REPLACEMENT) != null ? null : state.read(PRE_FILTER).signature();
   }
 
   @Override

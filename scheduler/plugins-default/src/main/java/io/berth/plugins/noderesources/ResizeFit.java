@@ -2,21 +2,14 @@ package io.berth.plugins.noderesources;
 
 import io.berth.framework.StateData;
 import io.berth.framework.Status;
-import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.berth.objects.internal.DeferredResizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +36,7 @@ final class ResizeFit implements StateData<ResizeFit> {
         : Resources.EMPTY;
     for (PodInfo other : node == null ? List.<PodInfo>of() : node.pods()) {
       if (other.resizeDeferred() && !other.uid().equals(pod.uid())) {
-        ungranted.put(other.uid(), other.resources().onNode().minus(requests.of(withAllocatedSpec(other.pod())).onNode()));
+        ungranted.put(other.uid(), DeferredResizes.ungrantedOf(other, requests));
       }
     }
   }
@@ -57,37 +50,6 @@ final class ResizeFit implements StateData<ResizeFit> {
       }
     }
     return request.check(false, node.allocatable(), used);
-  }
-
-  /** Returns a copy of the pod that requests what the kubelet has allocated to it. */
-  private static Pod withAllocatedSpec(Pod original) {
-    Pod pod = original.edit().build();
-    setAllocated(pod.getSpec().getContainers(), pod.getStatus().getContainerStatuses());
-    setAllocated(pod.getSpec().getInitContainers(), pod.getStatus().getInitContainerStatuses());
-    if (PodRequests.isPodLevelRequestsSet(pod) && hasAny(pod.getStatus().getAllocatedResources())) {
-      // The maximum with the status then yields the allocated amounts.
-      Map<String, Quantity> podLevel = new HashMap<>(pod.getSpec().getResources().getRequests());
-      podLevel.keySet().retainAll(pod.getStatus().getAllocatedResources().keySet());
-      podLevel.replaceAll((name, wanted) -> new Quantity("0"));
-      pod.getSpec().getResources().setRequests(podLevel);
-    }
-    return pod;
-  }
-
-  private static void setAllocated(@Nullable List<Container> containers, @Nullable List<ContainerStatus> statuses) {
-    if (containers == null || statuses == null) {
-      return;
-    }
-    for (ContainerStatus status : statuses) {
-      if (hasAny(status.getAllocatedResources()) || (status.getState() != null && status.getState().getRunning() != null)) {
-        ResourceRequirements allocated = new ResourceRequirementsBuilder().addToRequests(status.getAllocatedResources()).build();
-        containers.stream().filter(each -> Objects.equals(each.getName(), status.getName())).forEach(each -> each.setResources(allocated));
-      }
-    }
-  }
-
-  private static boolean hasAny(@Nullable Map<String, Quantity> list) {
-    return list != null && !list.isEmpty();
   }
 
   @Override

@@ -92,4 +92,9 @@ public interface QueueRules {
   default @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
     return null;
   }
+
+  /** Returns the nodes that are held for a pending replica, and on which a pod has asked to grow. */
+  default Set<String> nodesHeldBesideResizes(PodInfo pod) {
+    return Set.of();
+  }
 }

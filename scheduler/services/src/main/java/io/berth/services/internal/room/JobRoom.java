@@ -235,10 +235,12 @@ public final class JobRoom implements RoomHold {
     return inQueues;
   }
 
-  /** Returns whether the pod may use the room. Deferred resizes, DaemonSets and system-critical pods pass every hold. */
+  /** Returns whether the pod may use the room. DaemonSets and system-critical pods pass every hold, and resizes all but a replica's. */
   public Access accessOf(PodInfo pod) {
-    boolean exempt = pod.resizeDeferred() || pod.isSystemCritical() || OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
-    return exempt ? Access.OPEN : access.apply(pod);
+    if (pod.resizeDeferred()) {
+      return isForReplicas() ? Access.CLOSED : Access.OPEN;
+    }
+    return pod.isSystemCritical() || OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet") ? Access.OPEN : access.apply(pod);
   }
 
   /** Returns the job's pods on a node. */
