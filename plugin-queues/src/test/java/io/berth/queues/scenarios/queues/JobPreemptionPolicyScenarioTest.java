@@ -24,7 +24,7 @@ final class JobPreemptionPolicyScenarioTest {
   private static final String CLASS = "priorityClassName";
 
   /** The ways in which a job of queue {@code a} can get the two GPUs of the pod {@code old}. */
-  private enum Remedy {
+  enum Remedy {
     PREEMPTION, PREEMPTION_AT_LIMIT, RECLAIM;
 
     Scenario cluster() {
