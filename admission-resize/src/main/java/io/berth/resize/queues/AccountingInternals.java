@@ -6,6 +6,7 @@ import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.resize.queues.internal.AccountingAccess;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.math.BigDecimal;
 import java.util.List;
 
@@ -34,6 +35,11 @@ final class AccountingInternals implements AccountingAccess {
   @Override
   public BigDecimal chargedBeyondHeld(QueueAccounting accounting, List<QueuePod> pods) {
     return accounting.chargedBeyondHeld(pods);
+  }
+
+  @Override
+  public BigDecimal roomOf(QueueAccounting accounting, List<AllocationResult> allocations) {
+    return accounting.roomOf(allocations);
   }
 
   @Override

@@ -104,10 +104,7 @@ final class GpuCatalog {
     }
     BigDecimal sum = BigDecimal.ZERO;
     for (GpuClaim.Held held : claim.content.devices()) {
-      GpuPart part = partOf(held);
-      if (part != null) {
-        sum = sum.add(part.charge(held.consumed()).subtract(part.held(held.consumed()).roundedDown()));
-      }
+      sum = sum.add(chargedBeyondHeld(held));
     }
     List<GpuUse> asked = leftTo(key, claim).stream().filter(options -> !options.isEmpty()).map(options -> leastOf(key, options)).toList();
     if (asked.stream().anyMatch(use -> use.eachDevice() > 0 && use.eachDevice() < 1)) {
@@ -115,6 +112,11 @@ final class GpuCatalog {
       sum = sum.add(claimed(key, node).subtract(claim.allocatedGpus()).subtract(least).max(BigDecimal.ZERO));
     }
     return sum.stripTrailingZeros();
+  }
+
+  BigDecimal chargedBeyondHeld(GpuClaim.Held held) {
+    GpuPart part = partOf(held);
+    return part == null ? BigDecimal.ZERO : part.charge(held.consumed()).subtract(part.held(held.consumed()).roundedDown());
   }
 
   /** Returns the requests of an unallocated claim. */

@@ -335,8 +335,18 @@ public final class QueueAccounting {
 
   /** Returns the GPUs of these allocations, whether or not their claims still exist. */
   public BigDecimal gpusIn(List<AllocationResult> allocations) {
+    return devicesOf(allocations).map(device -> gpus.charge(device, BigDecimal.ONE)).reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  /** Returns the room that these allocations take on their nodes, which for a share may be less than {@link #gpusIn}. */
+  BigDecimal roomOf(List<AllocationResult> allocations) {
+    return devicesOf(allocations).map(device -> gpus.charge(device, BigDecimal.ONE).subtract(gpus.chargedBeyondHeld(device)))
+        .reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  private static Stream<GpuClaim.Held> devicesOf(List<AllocationResult> allocations) {
     return allocations.stream().flatMap(each -> Stream.ofNullable(each.getDevices())).flatMap(devices -> devices.getResults().stream())
-        .map(device -> gpus.charge(GpuClaim.Held.of(device), BigDecimal.ONE)).reduce(BigDecimal.ZERO, BigDecimal::add);
+        .map(GpuClaim.Held::of);
   }
 
   /** Returns the ceilings on the alternatives of claims. */

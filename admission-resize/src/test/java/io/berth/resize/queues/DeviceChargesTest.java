@@ -14,6 +14,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResultBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacityBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
@@ -138,6 +139,19 @@ class DeviceChargesTest {
 
     accounting.remove(shareableGpu("n1", "80Gi"));
     assertThat(accounting.tree().usage("q").allocated().get(QueueResource.GPU)).as("without its slice").isEqualByComparingTo("0.25");
+  }
+
+  @Test
+  void aShareWithAllMemoryAndHalfTheCoresCostsAWholeGpuButTakesLessRoom() {
+    put(shareableGpu("n1", "80Gi").edit().editSpec().editFirstDevice()
+        .addToCapacity("cores", new DeviceCapacityBuilder().withValue(new Quantity("100")).build()).endDevice().endSpec().build());
+    var allocations = List.of(new AllocationResultBuilder().withNewDevices()
+        .addNewResult().withRequest("r").withDriver(DRIVER).withPool("n1").withDevice("gpu-0").withShareID("share")
+        .addToConsumedCapacity("memory", new Quantity("80Gi")).addToConsumedCapacity("cores", new Quantity("50"))
+        .endResult().endDevices().build());
+
+    assertThat(accounting.gpusIn(allocations)).isEqualByComparingTo("1");
+    assertThat(accounting.roomOf(allocations)).isEqualByComparingTo("0.75");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.math.BigDecimal;
 import java.util.List;
 
@@ -30,6 +31,9 @@ public interface AccountingAccess {
 
   /** Returns the GPUs that the claims of these pods are charged, but that take no room on a node. A shared claim counts once. */
   BigDecimal chargedBeyondHeld(QueueAccounting accounting, List<QueuePod> pods);
+
+  /** Returns the GPUs that these allocations take on their nodes, which for a share may be less than its charge. */
+  BigDecimal roomOf(QueueAccounting accounting, List<AllocationResult> allocations);
 
   ClaimCeilings ceilings(QueueAccounting accounting);
 

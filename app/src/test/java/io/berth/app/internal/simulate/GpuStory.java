@@ -244,6 +244,7 @@ public final class GpuStory {
     private String podSpec = "";
     private String strategy = "";
     private String priority = "train";
+    private String priorityLabel = "";
     private int pods = 1;
     private int cpus = 1;
 
@@ -261,6 +262,12 @@ public final class GpuStory {
 
     public Work priority(String value) {
       priority = value;
+      return this;
+    }
+
+    /** Gives the job its priority by the workload's label, and leaves its pods' class as it is. */
+    public Work priorityByLabel(String value) {
+      priorityLabel = ", priorityClassName: " + value;
       return this;
     }
 
@@ -367,7 +374,7 @@ public final class GpuStory {
           sharedClaims.stream().map("{name: %1$s, resourceClaimName: %1$s}"::formatted)).toList() + ", ";
       String resources = "claims: %s, limits: {%s}"
           .formatted(all.stream().map("{name: %s}"::formatted).toList(), limits + (claims ? "" : "nvidia.com/gpu: " + gpus));
-      String label = queue.isEmpty() ? "" : "kai.scheduler/queue: " + queue;
+      String label = queue.isEmpty() ? "" : "kai.scheduler/queue: " + queue + priorityLabel;
       return """
           {apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s, labels: {%s}, annotations: {%s}},
             spec: {%s, template: {metadata: {labels: {app: %s}, annotations: {%s}}, spec: {%s schedulerName: berth,

@@ -76,7 +76,7 @@ public final class GrownPods {
   }
 
   void added(Vacancy place) {
-    stayingOn(place.pod.nodeName()).filter(PodInfo::resizeDeferred).forEach(pod -> note(place, pod));
+    stayingOn(place.pod().nodeName()).filter(PodInfo::resizeDeferred).forEach(pod -> note(place, pod));
   }
 
   void removed(Vacancy place) {
@@ -110,11 +110,11 @@ public final class GrownPods {
    */
   public List<PodInfo> takersOf(Vacancy place) {
     Map<String, Noted> grown = byPlace.get(place);
-    Node node = grown == null || !place.holdsNode() ? null : nodes.get("", place.pod.nodeName());
+    Node node = grown == null || !place.holdsNode() ? null : nodes.get("", place.pod().nodeName());
     if (grown == null || node == null) {
       return List.of();
     }
-    List<PodInfo> staying = stayingOn(place.pod.nodeName()).filter(pod -> !handle.room().isLeaving(pod)).toList();
+    List<PodInfo> staying = stayingOn(place.pod().nodeName()).filter(pod -> !handle.room().isLeaving(pod)).toList();
     Resources allocatable = NodeInfo.of(node).allocatable();
     Map<String, Resources> sizes = DeferredResizes.expectedSizes(staying, allocatable, handle.effectiveRequests());
     Resources needed = sizes.values().stream().reduce(place.standIn().resources().onNode(), Resources::plus);
@@ -143,11 +143,12 @@ public final class GrownPods {
   /** Returns the nodes that are held for a pending pod, and on which a pod has asked to grow. */
   public Set<String> nodesHeldFor(PodInfo replacement) {
     return byPlace.isEmpty() ? Set.of()
-        : placesOf(replacement).filter(Vacancy::holdsNode).map(place -> place.pod.nodeName()).collect(Collectors.toSet());
+        : placesOf(replacement).filter(Vacancy::holdsNode).map(place -> place.pod().nodeName()).collect(Collectors.toSet());
   }
 
   private Stream<Vacancy> placesOf(PodInfo replacement) {
-    return replacement.nodeName().isEmpty() ? byPlace.keySet().stream().filter(place -> vacancies.mayFill(replacement, place))
+    return replacement.nodeName().isEmpty()
+        ? vacancies.openTo(replacement).filter(place -> byPlace.containsKey(place) && vacancies.mayFill(replacement, place))
         : Stream.empty();
   }
 
@@ -170,13 +171,13 @@ public final class GrownPods {
   public List<Stored> save() {
     return byPlace.entrySet().stream().filter(entry -> entry.getKey().isHeld())
         .flatMap(entry -> entry.getValue().values().stream()
-            .map(each -> new Stored(entry.getKey().pod.uid(), each.pod.key(), each.pod.uid(), each.milliCpus, each.bytes)))
+            .map(each -> new Stored(entry.getKey().pod().uid(), each.pod.key(), each.pod.uid(), each.milliCpus, each.bytes)))
         .toList();
   }
 
   /** Needs the vacancies first. */
   public void restore(List<Stored> entries) {
-    Map<String, Vacancy> byOldUid = vacancies.all().collect(Collectors.toMap(place -> place.pod.uid(), place -> place));
+    Map<String, Vacancy> byOldUid = vacancies.all().collect(Collectors.toMap(place -> place.pod().uid(), place -> place));
     for (Stored entry : entries) {
       Vacancy place = byOldUid.get(entry.oldUid);
       PodInfo pod = handle.pod(entry.key);

@@ -55,8 +55,8 @@ public final class SimilarJobs {
     QueuePod counted = queues.accounting().pod(key);
     if (counted != null) {
       PodInfo pod = queues.info(counted);
-      var kind = new Kind(queues.job(pod).membership().queue(), queues.priority(pod), pod.neverPreempts(), pod.resources().incoming(),
-          pod.requiredNodeAffinity(), pod.tolerations());
+      var kind = new Kind(queues.job(pod).membership().queue(), queues.priority(pod), queues.neverPreempts(pod),
+          pod.resources().incoming(), pod.requiredNodeAffinity(), pod.tolerations());
       kindByPodKey.put(key, kind);
       SetMaps.add(podKeysByKind, kind, key);
     }

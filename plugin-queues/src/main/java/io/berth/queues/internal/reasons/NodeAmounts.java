@@ -125,7 +125,8 @@ final class NodeAmounts {
   /** Returns what a job's hold keeps on a node. The claims of lost pods are deleted, so only its devices still show their GPUs. */
   QueueAmounts heldOn(String node, JobRoom hold) {
     QueueAmounts ofPods = sumOf(hold.arrivingOn(node).stream().map(RoomRequest.Placement::pod));
-    BigDecimal inDevices = queues == null ? BigDecimal.ZERO : queues.accounting().gpusIn(hold.devices().getOrDefault(node, List.of()));
+    BigDecimal inDevices =
+        queues == null ? BigDecimal.ZERO : AccountingAccess.get().roomOf(queues.accounting(), hold.devices().getOrDefault(node, List.of()));
     return ofPods.plusGpus(inDevices.subtract(ofPods.get(QueueResource.GPU)).max(BigDecimal.ZERO));
   }
 

@@ -110,6 +110,18 @@ class LargeVictimsScenarioTest {
   }
 
   @Test
+  void jobsWhoseLabelNamesAClassThatNeverPreemptsDoNotShareThePrice() throws IOException {
+    GpuStory story = savingGang(GpuStory.nodes(5), -1, 32)
+        .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: meek}, value: 75, preemptionPolicy: Never}")
+        .at("9h59m", job("other", "prod", 1).pods(32).priorityByLabel("meek"));
+
+    GpuOutcome outcome = play(story, job("mine", "prod", 1));
+
+    assertThat(outcome.minutes("preempted", "small")).hasSize(1);
+    assertThat(outcome.minutes("preempted", "gang")).isEmpty();
+  }
+
+  @Test
   void replicasBeyondTheQuotaDoNotShareThePrice() throws IOException {
     GpuStory story = GpuStory.nodes(5).queue("lab", 2).at("0s", job("small", "lab", 1).pods(8).on("n0").runs("99h"))
         .at("57m", job("gang", "lab", 8).gang(4).runs("99h").podAnnotated("berth.io/simulated-checkpoint-interval: 1h"))
