@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -92,11 +93,14 @@ final class VolumesSuite implements Suite {
     return verdict;
   }
 
+  /** The script deletes the pod, or upstream's preemption does. */
   private static boolean deletesPodInPreBind(Case one, int step) {
     JsonNode podsBefore = one.expected().path("steps").path(step - 1).path("pods");
-    return one.input().path("steps").path(step).path("changes").valueStream()
+    Stream<String> byScript = one.input().path("steps").path(step).path("changes").valueStream()
         .filter(change -> change.has("delete") && change.at("/of/kind").asString().equals("Pod"))
-        .anyMatch(change -> podsBefore.path("default/" + change.at("/of/name").asString()).has("binding"));
+        .map(change -> "default/" + change.at("/of/name").asString());
+    Stream<String> byPreemption = one.expected().path("steps").path(step).path("evicted").valueStream().map(JsonNode::asString);
+    return Stream.concat(byScript, byPreemption).anyMatch(pod -> podsBefore.path(pod).has("binding"));
   }
 
   private static boolean isSavedAttemptFrom(int step, Mismatch mismatch) {
