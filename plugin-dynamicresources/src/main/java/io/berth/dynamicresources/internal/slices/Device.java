@@ -144,7 +144,7 @@ public final class Device {
     return attributes.get(fullName.substring(slash + 1));
   }
 
-  /** Whether it is a GPU or a part of one, given that its driver is one of GPUs. */
+  /** Returns whether this device of a GPU driver is a GPU or a part of one. */
   public boolean isGpu() {
     return GpuPool.isGpu(bean);
   }
