@@ -17,11 +17,12 @@ public interface ClusterEvents {
   }
 
   /**
-   * Watches the pods for a sink that ignores those in some phases, such as {@code Failed}. A real cluster leaves such pods out, and reports
-   * a pod that enters such a phase as deleted. The sink must not modify the pods, which may share parts. The default watches all pods.
+   * Watches the pods for a sink that ignores those in some phases, such as {@code Failed}. Such pods are left out, and a pod that
+   * enters such a phase is reported as deleted, in its previous state. The sink must not modify the pods, which may share parts. The
+   * default watches all pods and filters; a real cluster lets the API server filter.
    */
   default Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
-    return watch(ResourceKind.PODS.all(), sink);
+    return watch(ResourceKind.PODS.all(), new PhaseFilter(phases, sink));
   }
 
   /** A watch that is under way. */

@@ -8,6 +8,7 @@ import io.berth.scenario.internal.ManifestSupport;
 import io.berth.scenario.internal.PluginSupport;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.NodeFault;
 import io.berth.simulator.controllers.PodGarbageCollector;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.faults.Faults;
@@ -126,6 +127,18 @@ public final class Stage {
     Node node = find(name, ResourceKind.NODES, "");
     cluster().remove(node);
     podCollector.start();
+    return this;
+  }
+
+  /** Gives the node a fault, which lasts until the node is repaired or removed. */
+  public Stage breakNode(String name, NodeFault fault) {
+    world.activeKubelets().breakNode(find(name, ResourceKind.NODES, "").getMetadata().getName(), fault);
+    return this;
+  }
+
+  /** Ends all faults of the node. */
+  public Stage repairNode(String name) {
+    world.activeKubelets().repairNode(find(name, ResourceKind.NODES, "").getMetadata().getName());
     return this;
   }
 

@@ -238,6 +238,11 @@ public final class World implements AutoCloseable {
     return kubelets;
   }
 
+  /** Returns the kubelets that run the pods. A world from manifests has those of its control plane. */
+  SimulatedKubelet activeKubelets() {
+    return manifests == null ? kubelets : manifests.kubelets();
+  }
+
   /** Adds somebody who looks on. */
   void observe(WorldObserver observer) {
     observers.add(observer);

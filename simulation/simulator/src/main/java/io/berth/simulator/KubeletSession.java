@@ -16,6 +16,8 @@ import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue;
 import io.berth.simulator.internal.WorkQueue.Next;
+import io.berth.simulator.internal.kubelet.ContainerFaults;
+import io.berth.simulator.internal.kubelet.Incident;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment.End;
 import io.berth.simulator.internal.kubelet.StopExitCodes;
@@ -46,6 +48,7 @@ final class KubeletSession {
   private final KubeletOptions options;
   private final KubeletEnvironment environment;
   private final Predicate<String> disconnected;
+  private final NodeFaults faults;
   private final Map<String, PodAllocation> checkpoints;
   private final Mirror<Pod> pods;
   private final Mirror<Node> nodes;
@@ -55,6 +58,10 @@ final class KubeletSession {
   private final Map<String, NodeLedger> ledgers = new HashMap<>();
   private final Map<String, Set<ObjectKey>> waitingForNode = new HashMap<>();
   private final Map<String, PodRun> runs = new LinkedHashMap<>();
+  /** The pods that a faulty node has refused and that have yet to fail, by UID. */
+  private final Map<String, Refusal> refusals = new HashMap<>();
+
+  private record Refusal(Instant due, NodeLedger.Rejection rejection) {}
 
   /**
    * A session that begins.
@@ -66,6 +73,7 @@ final class KubeletSession {
       KubeletOptions options,
       KubeletEnvironment environment,
       Predicate<String> disconnected,
+      NodeFaults faults,
       Map<String, PodAllocation> checkpoints) {
     this.cluster = session.cluster();
     this.timers = session.timers();
@@ -73,6 +81,7 @@ final class KubeletSession {
     this.options = options;
     this.environment = environment;
     this.disconnected = disconnected;
+    this.faults = faults;
     this.checkpoints = checkpoints;
     this.queue = session.queue(this::reconcile);
     this.nodes = session.mirror(ResourceKind.NODES, this::nodeChanged);
@@ -118,6 +127,7 @@ final class KubeletSession {
       heartbeats.beat(key.name());
     }
     if (after == null) {
+      faults.clear(key.name());
       NodeLedger removed = ledgers.remove(key.name());
       List<PodRun> lost = removed == null ? List.of() : List.copyOf(removed.runs());
       lost.forEach(run -> waitFor(key.name(), run.key));
@@ -142,7 +152,8 @@ final class KubeletSession {
     waitingForNode.computeIfAbsent(node, n -> new LinkedHashSet<>()).add(pod);
   }
 
-  private void wake(String node) {
+  /** Looks again at the pods that wait for their node to return or to be repaired. */
+  void wake(String node) {
     Set<ObjectKey> waiting = waitingForNode.remove(node);
     if (waiting != null) {
       waiting.forEach(queue::add);
@@ -176,9 +187,14 @@ final class KubeletSession {
       return write(pod, KubeletStatus.ended(pod, PodRules.KILLED, timers.now())); // it never began
     }
     if (run == null) {
+      Refusal refusal = refusalOf(pod);
+      if (refusal != null) {
+        Duration left = until(refusal.due);
+        return isPositive(left) ? new Next.After(left) : write(pod, KubeletStatus.rejected(pod, refusal.rejection, timers.now()));
+      }
       NodeLedger.Rejection rejection = take(pod, ledger);
       if (rejection != null) {
-        return write(pod, KubeletStatus.rejected(pod, rejection));
+        return write(pod, KubeletStatus.rejected(pod, rejection, timers.now()));
       }
       run = runs.get(uid(pod));
     }
@@ -188,18 +204,54 @@ final class KubeletSession {
     if (isRunning(pod) && run.started == null) {
       run.started = KubeletStatus.readySince(pod).orElse(run.admitted); // to the second: another session let it run
     }
-    End end = environment.endOf(pod, run.admitted, isRunning(pod) ? run.started : null).orElse(null);
+    run.stuck &= !isRunning(pod);
+    End end = environment.endOf(pod, run.admitted, isRunning(pod) && !run.isDown() ? run.started : null).orElse(null);
     if (end != null && !end.at().isAfter(timers.now())) {
       return write(pod, end.pastDeadline()
           ? KubeletStatus.pastDeadline(pod, timers.now())
           : KubeletStatus.ended(pod, environment.exitCode(pod), timers.now()));
     }
+    PodStatus afterCrash = isRunning(pod) ? crashOrRestart(pod, run) : null;
+    if (afterCrash != null) {
+      return write(pod, afterCrash);
+    }
     boolean starting = !(isRunning(pod) && PodRules.isReady(pod)) && !KubeletStatus.hasStuckContainer(pod) && environment.mayRun(pod);
     if (starting && !isRunning(pod)) {
-      return begin(pod, run);
+      return begin(pod, run, end);
     }
     run.heldBack = !isRunning(pod);
     return letRun(pod, run, starting, end);
+  }
+
+  /** Only a pod that the kubelet has never admitted can be refused. */
+  private @Nullable Refusal refusalOf(Pod pod) {
+    if (isRunning(pod) || PodRules.isTerminating(pod) || checkpoints.containsKey(uid(pod))) {
+      return null;
+    }
+    NodeLedger.Rejection rejection = refusals.containsKey(uid(pod)) ? null : faults.refuse(PodRules.nodeName(pod), pod);
+    if (rejection != null) {
+      refusals.put(uid(pod), new Refusal(timers.now().plus(Incident.REFUSAL_DELAY), rejection));
+      environment.report(pod, Incident.REFUSED, rejection.reason());
+    }
+    return refusals.get(uid(pod));
+  }
+
+  /** Returns the new status of a running pod whose containers crash, or null if there is none. */
+  private @Nullable PodStatus crashOrRestart(Pod pod, PodRun run) {
+    Instant now = timers.now();
+    if (run.crashes == null) {
+      if (ContainerFaults.crashAfter(pod).isEmpty()) {
+        return null;
+      }
+      run.crashes = new CrashLoop(pod, run.started, now);
+    }
+    run.crashes.advance(pod, now, incident -> {
+      if (incident == Incident.STARTED) {
+        run.started = now;
+      }
+      environment.report(pod, incident, "");
+    });
+    return run.crashes.status(pod, now);
   }
 
   private NodeLedger.@Nullable Rejection take(Pod pod, NodeLedger ledger) {
@@ -246,7 +298,7 @@ final class KubeletSession {
     }
   }
 
-  private Next begin(Pod pod, PodRun run) {
+  private Next begin(Pod pod, PodRun run, @Nullable End end) {
     if (run.heldBack) {
       run.heldBack = false;
       run.admitted = timers.now();
@@ -259,9 +311,31 @@ final class KubeletSession {
       return askForDevices(pod, run);
     }
     if (run.started == null) {
+      if (faults.makesNoSandbox(PodRules.nodeName(pod))) {
+        waitFor(PodRules.nodeName(pod), run.key);
+        return stayPending(pod, run, "PodSandboxNotReady", FaultStatus.withoutSandbox(pod, run.admitted, timers.now()), end);
+      }
+      String error = ContainerFaults.startError(pod).orElse(null);
+      if (error != null) {
+        return stayPending(pod, run, error, FaultStatus.withStartError(pod, error, run.admitted, timers.now()), end);
+      }
       run.started = timers.now();
+      if (run.stuck) {
+        environment.report(pod, Incident.STARTED, "");
+      }
     }
     return write(pod, KubeletStatus.running(pod, run, options.readyDelay().isZero(), timers.now()));
+  }
+
+  private Next stayPending(Pod pod, PodRun run, String cause, @Nullable PodStatus status, @Nullable End end) {
+    if (!run.stuck) {
+      run.stuck = true;
+      environment.report(pod, Incident.STUCK, cause);
+    }
+    if (status != null) {
+      return write(pod, status);
+    }
+    return end == null ? Next.DONE : new Next.After(until(end.at()));
   }
 
   private Next askForDevices(Pod pod, PodRun run) {
@@ -283,7 +357,9 @@ final class KubeletSession {
     }
     PodStatus resized = resizes.sync(pod, run);
     Duration toActuation = run.actuatedAt == null ? null : until(run.actuatedAt);
-    Optional<Duration> again = soonest(end == null ? null : until(end.at()), toReady, toActuation);
+    Instant crashChange = run.crashes == null ? null : run.crashes.nextChange(pod, timers.now());
+    Duration toCrashChange = crashChange == null ? null : until(crashChange);
+    Optional<Duration> again = soonest(end == null ? null : until(end.at()), toReady, toActuation, toCrashChange);
     if (resized != null) {
       // No event may follow: an API server before 1.36 drops the pod's own resources, which can be the only change.
       return new Next.Answered(write(pod, resized).answer(), again.orElse(null));
@@ -298,13 +374,21 @@ final class KubeletSession {
       return Next.DONE;
     }
     if (run.endsAt == null) {
-      run.endsAt = timers.now().plus(timeToStop.get());
+      run.endsAt = run.isDown() ? timers.now() : timers.now().plus(timeToStop.get());
     }
     Duration left = until(run.endsAt);
     if (isPositive(left)) {
       return new Next.After(left);
     }
-    OptionalInt ofContainers = isRunning(pod) ? StopExitCodes.of(pod) : OptionalInt.empty();
+    if (faults.neverEndsPods(PodRules.nodeName(pod))) {
+      if (!run.hanging) {
+        run.hanging = true;
+        environment.report(pod, Incident.HANGING, "");
+      }
+      waitFor(PodRules.nodeName(pod), run.key);
+      return Next.DONE;
+    }
+    OptionalInt ofContainers = isRunning(pod) && !run.isDown() ? StopExitCodes.of(pod) : OptionalInt.empty();
     int exitCode = ofContainers.orElseGet(() -> environment.exitCode(pod));
     return write(pod, KubeletStatus.ended(pod, exitCode, timers.now()));
   }
@@ -326,6 +410,7 @@ final class KubeletSession {
   private void release(Pod pod) {
     PodRun run = runs.remove(uid(pod));
     checkpoints.remove(uid(pod));
+    refusals.remove(uid(pod));
     if (run != null) {
       run.ledger.runs().remove(run);
       run.ledger.deferred().remove(run);

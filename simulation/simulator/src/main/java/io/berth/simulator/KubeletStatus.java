@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The statuses that a kubelet writes. Pure. */
 final class KubeletStatus {
   private static final PodResourcesOptions WITH_CLAIMS = PodResourcesOptions.SPEC.withUseDraNodeAllocatableResourceClaimStatus(true);
+  static final String SANDBOX = "PodReadyToStartContainers";
   static final String RESIZE_PENDING = "PodResizePending";
   static final String RESIZE_IN_PROGRESS = "PodResizeInProgress";
 
@@ -39,6 +40,7 @@ final class KubeletStatus {
     status.setPhase("Running");
     status.setStartTime(Objects.requireNonNullElseGet(status.getStartTime(), () -> text(run.admitted)));
     List<PodCondition> conditions = status.getConditions();
+    conditions = PodRules.withCondition(conditions, condition(SANDBOX, "True", null), text(now));
     conditions = PodRules.withCondition(conditions, condition("Initialized", "True", null), text(now));
     status.setConditions(readiness(conditions, ready, now));
     setResources(status, pod, run);
@@ -46,6 +48,9 @@ final class KubeletStatus {
       container.setReady(ready);
       container.setStarted(true);
       container.setState(null);
+    }
+    if (run.stuck) {
+      status.getInitContainerStatuses().forEach(container -> container.setState(null));
     }
     return status;
   }
@@ -139,7 +144,7 @@ final class KubeletStatus {
     return status;
   }
 
-  private static List<PodCondition> readiness(List<PodCondition> before, boolean ready, Instant now) {
+  static List<PodCondition> readiness(List<PodCondition> before, boolean ready, Instant now) {
     List<PodCondition> conditions = before;
     for (String type : List.of("ContainersReady", "Ready")) {
       PodCondition next = condition(type, ready ? "True" : "False", ready ? null : "ContainersNotReady");
@@ -208,8 +213,11 @@ final class KubeletStatus {
     return conditions.stream().filter(condition -> type.equals(condition.getType())).findFirst().orElse(null);
   }
 
-  static PodStatus rejected(Pod pod, NodeLedger.Rejection rejection) {
+  /** A kubelet owns the condition {@code PodScheduled} of a bound pod, and writes no conditions for a pod that it rejects. */
+  static PodStatus rejected(Pod pod, NodeLedger.Rejection rejection, Instant now) {
     PodStatus status = Beans.shallow(pod.getStatus());
+    status.setConditions(without(status.getConditions(), "PodScheduled"));
+    status.setStartTime(Objects.requireNonNullElseGet(status.getStartTime(), () -> text(now)));
     status.setPhase("Failed");
     status.setReason(rejection.reason());
     status.setMessage("Pod was rejected: " + rejection.message());
@@ -223,7 +231,7 @@ final class KubeletStatus {
     return since == null ? Optional.empty() : Optional.of(Instant.parse(since));
   }
 
-  private static PodCondition condition(String type, String status, @Nullable String reason) {
+  static PodCondition condition(String type, String status, @Nullable String reason) {
     PodCondition condition = new PodCondition();
     condition.setType(type);
     condition.setStatus(status);
@@ -231,7 +239,7 @@ final class KubeletStatus {
     return condition;
   }
 
-  private static String text(Instant instant) {
+  static String text(Instant instant) {
     return instant.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

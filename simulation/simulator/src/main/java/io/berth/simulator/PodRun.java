@@ -18,6 +18,11 @@ final class PodRun {
   /** True while the pod is kept from starting. Its start time counts from the end of that wait. */
   boolean heldBack;
   boolean hasDevices;
+  /** True from a failed start until the pod's status shows that it runs. */
+  boolean stuck;
+  /** True once the pod has outlasted its termination. */
+  boolean hanging;
+  @Nullable CrashLoop crashes;
   @Nullable Instant started;
   @Nullable Instant endsAt;
   @Nullable Instant actuatedAt;
@@ -32,6 +37,11 @@ final class PodRun {
     this.admitted = admitted;
     this.allocated = allocated;
     this.actual = actual;
+  }
+
+  /** Returns whether a fault keeps the pod's containers from running. */
+  boolean isDown() {
+    return stuck || (crashes != null && crashes.isDown());
   }
 
   void roomChanged() {

@@ -32,8 +32,10 @@ import java.util.concurrent.Executor;
  * every 10 seconds at the longest.
  *
  * <p>A node that is not there has no kubelet, and that of a {@linkplain #disconnect disconnected} node neither hears nor says anything:
- * its pods stay as they are. A kubelet checks only resources and, for a resize, node affinity; there are no containers, probes, volumes or
- * restarts in place.
+ * its pods stay as they are. A kubelet checks only resources and, for a resize, node affinity; there are no probes or volumes.
+ *
+ * <p>A node can be given a {@link NodeFault}. The containers of a pod with the annotation {@code berth.io/simulated-crash-after} crash that
+ * long after each start, and those of a pod with {@code berth.io/simulated-start-error} never start.
  *
  * <p>A kubelet that is stopped and started again knows what it has allocated, since that is written down on its node, and nothing else.
  * Of pods that ran before it was first started it believes the statuses: a container that crashes does not become ready, and a resize
@@ -49,6 +51,7 @@ public final class SimulatedKubelet extends Restartable<KubeletSession> {
   private final KubeletOptions options;
   private final KubeletEnvironment environment;
   private final Set<String> disconnected = ConcurrentHashMap.newKeySet();
+  private final NodeFaults faults = new NodeFaults();
   private final Map<String, PodAllocation> checkpoints = new HashMap<>();
 
   /**
@@ -84,6 +87,17 @@ public final class SimulatedKubelet extends Restartable<KubeletSession> {
     }
   }
 
+  /** Gives the node a fault, which lasts until the node is repaired or deleted. It replaces an earlier fault of the same kind. */
+  public void breakNode(String node, NodeFault fault) {
+    faults.add(node, fault);
+  }
+
+  /** Ends all faults of the node. Its pods without a sandbox start, and its overdue terminations end. */
+  public void repairNode(String node) {
+    faults.clear(node);
+    tell(session -> session.wake(node));
+  }
+
   /** Looks at the pod again, because the environment has changed. For Berth's own commands. */
   public void recheck(Pod pod) {
     tell(session -> session.recheck(pod));
@@ -91,6 +105,6 @@ public final class SimulatedKubelet extends Restartable<KubeletSession> {
 
   @Override
   protected KubeletSession begin(Session next) {
-    return new KubeletSession(next, options, environment, disconnected::contains, checkpoints);
+    return new KubeletSession(next, options, environment, disconnected::contains, faults, checkpoints);
   }
 }

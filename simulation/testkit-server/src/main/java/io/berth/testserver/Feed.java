@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -127,12 +128,16 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
   }
 
   private record Watch(WebSocket socket, Selection selection, Executor sender) {
-    /** An object that enters the selection is added for this watch, and one that leaves it is deleted. */
+    /** An object that enters the selection is added for this watch, and one that leaves it is deleted in its previous state. */
     void offer(Change change) {
       boolean was = change.before != null && selection.contains(change.before);
       boolean is = !change.deleted && selection.contains(change.after);
-      if (was || is) {
-        send(!is ? "DELETED" : was ? "MODIFIED" : "ADDED", change.after);
+      if (is) {
+        send(was ? "MODIFIED" : "ADDED", change.after);
+      } else if (was) {
+        ObjectNode last = (change.deleted ? change.after : Objects.requireNonNull(change.before)).deepCopy();
+        ((ObjectNode) last.get("metadata")).set("resourceVersion", change.after.at("/metadata/resourceVersion"));
+        send("DELETED", last);
       }
     }
 

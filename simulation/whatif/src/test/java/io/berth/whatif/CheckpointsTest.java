@@ -91,6 +91,20 @@ class CheckpointsTest {
     assertThat(result.warnings()).isEmpty();
   }
 
+  /** The pod is stuck for three hours. It then crashes four times, each time 30 minutes after a checkpoint. */
+  @Test
+  void crashesLoseUnsavedWorkAndAStuckPodLosesNone() throws IOException {
+    String job = job("berth.io/simulated-checkpoint-interval: 1h, berth.io/simulated-crash-after: 90m").replace("Never", "OnFailure");
+    Files.writeString(folder.resolve("job.yaml"), job);
+    Path script = Files.writeString(folder.resolve("script.yaml"),
+        "[{at: 0s, break: n1, fault: noSandbox}, {at: 1m, create: job.yaml}, {at: 3h, repair: n1}]");
+
+    SimulationResult result = on(node("n1") + queue("guest", 0)).withScript(script).run();
+
+    assertThat(ofGuest(result, "usefulGpuHours")).isEqualTo(8 * 5.0);
+    assertThat(ofGuest(result, "lostGpuHours")).isEqualTo(8 * 2.0);
+  }
+
   @Test
   void savedWorkAddsUpOverSeveralEvictions() throws IOException {
     SimulationResult result = play("checkpoint_interval", "0,guest,16,5h,1h\n1h30m,owner,16,1h,\n5h,owner,16,1h,\n");

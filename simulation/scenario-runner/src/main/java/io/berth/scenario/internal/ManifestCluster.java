@@ -6,6 +6,7 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +23,9 @@ public interface ManifestCluster {
    * @param observer notified of the failed attempts and plugin exceptions of each scheduler
    */
   InMemoryCluster createCluster(VirtualTime time, Consumer<InMemoryCluster.Builder> settings, SchedulingObserver observer);
+
+  /** Returns the kubelets that run the manifests' pods, once these are stored. */
+  SimulatedKubelet kubelets();
 
   /** Builds a scheduler, without starting it. */
   Scheduler buildScheduler(List<Profile> profiles, Consumer<SchedulerBuilder> settings);

@@ -123,7 +123,7 @@ class ScriptScenarioTest {
         .contains(at + "1: at: \"soon\" is no time of this run; write it like 30s")
         .contains(at + "3: at: is missing; write it like 30s")
         .contains(at + "4: the step does nothing; give it exactly one of create, apply, delete, finish, patch, "
-            + "cordon, uncordon, drain, scale, resize, lose, recover\n")
+            + "cordon, uncordon, drain, scale, resize, lose, recover, break, repair\n")
         .contains(at + "5: the step does several things: delete, cordon; ")
         .contains(at + "8: scale: pod/default/a cannot be scaled; ")
         .contains(at + "10: replicas: \"many\" is not a number of pods; give a whole number from 0 to 100000\n")

@@ -42,4 +42,11 @@ public interface KubeletEnvironment {
    * @param started when its containers started; null if they have not
    */
   Optional<End> endOf(Pod pod, Instant admitted, @Nullable Instant started);
+
+  /**
+   * Called once for each incident, before the pod's status shows it.
+   *
+   * @param cause the reason of a refusal, or of a pod that is stuck; otherwise empty
+   */
+  default void report(Pod pod, Incident incident, String cause) {}
 }

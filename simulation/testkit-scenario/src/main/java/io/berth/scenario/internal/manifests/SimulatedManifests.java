@@ -14,6 +14,7 @@ import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.Session;
 import io.berth.whatif.internal.Setup;
@@ -38,6 +39,7 @@ final class SimulatedManifests implements ManifestCluster {
   private final SimulationInput input;
   private final SchedulerConfiguration configuration;
   private @Nullable Assembly assembly;
+  private @Nullable SimulatedKubelet kubelets;
 
   /** Reads the files, and of custom objects those that the profile's plugins watch. */
   SimulatedManifests(List<Path> files, WorldSettings settings, List<Profile> furtherProfiles) {
@@ -74,6 +76,11 @@ final class SimulatedManifests implements ManifestCluster {
   }
 
   @Override
+  public SimulatedKubelet kubelets() {
+    return requireNonNull(kubelets, "the manifests have not been stored yet");
+  }
+
+  @Override
   public Scheduler buildScheduler(List<Profile> profiles, Consumer<SchedulerBuilder> settings) {
     return requireNonNull(assembly).buildScheduler(profiles, settings);
   }
@@ -86,6 +93,7 @@ final class SimulatedManifests implements ManifestCluster {
     var problems = new Problems();
     Simulation simulation = Simulation.load(input, simulated, Progress.NONE, problems);
     if (simulation != null) {
+      kubelets = simulation.kubelets();
       addObjects.run();
       simulated.runDevices(); // a later step may bring the first claim
       simulation.start();

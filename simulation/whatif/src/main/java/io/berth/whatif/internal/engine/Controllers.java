@@ -9,6 +9,7 @@ import io.berth.objects.internal.PodPhases;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
+import io.berth.simulator.internal.kubelet.Incident;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.timeline.Recorder;
 import io.berth.whatif.internal.workload.ControlPlane;
@@ -81,6 +82,7 @@ final class Controllers implements SimulationFeature {
     plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, gates, problems);
     kubelets = plane.kubelets();
     plane.nodes().onEviction(this::evictedByDrain);
+    kubelets.onIncident(this::noteIncident);
     plane.refusePodsOf(refusals);
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
@@ -96,6 +98,12 @@ final class Controllers implements SimulationFeature {
   @Override
   public void record(Recorder recorder) {
     this.recorder = recorder;
+  }
+
+  private void noteIncident(Pod pod, Incident incident, String cause) {
+    if (recorder != null) {
+      recorder.note(IncidentNotes.of(pod, incident, cause));
+    }
   }
 
   /** Only the drain knows its victims: a plan's eviction from a cordoned node leaves the same condition on the pod. */

@@ -5,6 +5,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.PodPhases;
 import io.berth.simulator.VirtualTime;
+import io.berth.simulator.internal.kubelet.Incident;
 import io.berth.whatif.internal.resize.ResizeSimulation;
 import io.berth.whatif.internal.timeline.Changes;
 import io.berth.whatif.internal.workload.ControlPlane;
@@ -67,8 +68,12 @@ final class JobLedger {
       PodHistory.Replica replica = plane.history().replica(uid(pod));
       if (replica != null && PodStates.isActive(pod) && followed.test(pod)) {
         added(pod, replica, plane.refusedPods().wantedSince(pod).orElse(time.now()));
+        if (plane.kubelets().isIdle(pod)) { // a pod that names its node reaches its kubelet first
+          faulted(pod, Incident.STUCK);
+        }
       }
     };
+    plane.kubelets().onIncident((pod, incident, _) -> faulted(pod, incident));
     plane.events().watch(ResourceKind.PODS, new Changes<Pod>(added, (before, after) -> updated(after, false), pod -> updated(pod, true)));
     queues.onPodCharged(this::reviewLater);
   }
@@ -122,6 +127,19 @@ final class JobLedger {
       attempt.end(time.now());
       present.remove(Workloads.key(pod));
       unassigned.remove(uid(pod));
+    }
+  }
+
+  private void faulted(Pod pod, Incident incident) {
+    JobRecord.Attempt attempt = present.get(Workloads.key(pod));
+    if (attempt == null || !uid(attempt.pod()).equals(uid(pod))) {
+      return;
+    }
+    if (incident == Incident.STARTED) {
+      attempt.resume(time.now());
+    } else {
+      lastCheckpoint.apply(pod).ifPresent(attempt::saved);
+      attempt.interrupt(time.now());
     }
   }
 

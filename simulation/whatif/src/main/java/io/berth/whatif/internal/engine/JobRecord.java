@@ -40,7 +40,13 @@ final class JobRecord {
     private Charge charge = new Charge("", BigDecimal.ZERO);
     private Instant countedUntil;
     private BigDecimal gpuMillis = BigDecimal.ZERO;
-    /** The part of the GPU time that lies before the pod's last checkpoint. */
+    /** The start of the pod's present run; null before its start, and while a fault keeps it from running. */
+    private @Nullable Instant workingSince;
+    private boolean idle;
+    /** The part of the GPU time that belongs to runs which a fault has ended. */
+    private BigDecimal earlierGpuMillis = BigDecimal.ZERO;
+    private BigDecimal earlierLostGpuMillis = BigDecimal.ZERO;
+    /** The part of the present run's GPU time that lies before the pod's last checkpoint. */
     private BigDecimal savedGpuMillis = BigDecimal.ZERO;
 
     Attempt(Pod pod, Instant created) {
@@ -61,6 +67,7 @@ final class JobRecord {
     void start(Instant now) {
       countUntil(now);
       started = now;
+      workingSince = idle ? null : now;
       if (job != null && job.interrupted != null) {
         job.restartWaits.add(Duration.between(job.interrupted, now));
         job.interrupted = null;
@@ -83,13 +90,36 @@ final class JobRecord {
 
     /** Notes the pod's last checkpoint. One from before the run saves none of the counted time. */
     void saved(Instant checkpoint) {
-      if (started != null) {
-        savedGpuMillis = savedGpuMillis.max(charge.gpus().multiply(BigDecimal.valueOf(Duration.between(started, checkpoint).toMillis())));
+      if (workingSince != null) {
+        long millis = Duration.between(workingSince, checkpoint).toMillis();
+        savedGpuMillis = savedGpuMillis.max(charge.gpus().multiply(BigDecimal.valueOf(millis)));
       }
     }
 
+    /** Notes that a fault keeps the pod from running. Its unsaved work is lost, and no GPU time counts until it resumes. */
+    void interrupt(Instant now) {
+      countUntil(now);
+      if (finishes()) {
+        earlierLostGpuMillis = earlierLostGpuMillis.add(unsavedGpuMillis());
+      }
+      earlierGpuMillis = gpuMillis;
+      savedGpuMillis = BigDecimal.ZERO;
+      workingSince = null;
+      idle = true;
+    }
+
+    void resume(Instant now) {
+      countUntil(now);
+      workingSince = now;
+      idle = false;
+    }
+
+    private BigDecimal unsavedGpuMillis() {
+      return gpuMillis.subtract(earlierGpuMillis).subtract(savedGpuMillis).max(BigDecimal.ZERO);
+    }
+
     private BigDecimal lostGpuMillis() {
-      return isLost() ? gpuMillis.subtract(savedGpuMillis).max(BigDecimal.ZERO) : BigDecimal.ZERO;
+      return isLost() ? earlierLostGpuMillis.add(unsavedGpuMillis()) : earlierLostGpuMillis;
     }
 
     void end(Instant now) {
@@ -99,7 +129,7 @@ final class JobRecord {
 
     /** Adds the GPU time since the last call. */
     void countUntil(Instant now) {
-      if (hasStarted()) {
+      if (workingSince != null) {
         gpuMillis = gpuMillis.add(charge.gpus().multiply(BigDecimal.valueOf(Duration.between(countedUntil, now).toMillis())));
       }
       countedUntil = now;
@@ -122,8 +152,11 @@ final class JobRecord {
 
     /** A server has served until it was stopped; a pod that is meant to finish has then run in vain. */
     private boolean isLost() {
-      boolean finishes = RunTimes.isGiven(pod) || !Objects.requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always");
-      return finishes && (evicted || ended != null) && !hasSucceeded();
+      return finishes() && (evicted || ended != null) && !hasSucceeded();
+    }
+
+    private boolean finishes() {
+      return RunTimes.isGiven(pod) || !Objects.requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always");
     }
   }
 

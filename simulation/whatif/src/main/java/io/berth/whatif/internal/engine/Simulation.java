@@ -9,6 +9,7 @@ import io.berth.manifests.internal.HelmHooks;
 import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.queues.internal.formats.SpecObject;
+import io.berth.simulator.SimulatedKubelet;
 import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -548,5 +549,10 @@ public final class Simulation {
         outcome.all(),
         outcome.gone(),
         world.evictedByPlans());
+  }
+
+  /** Returns the kubelets that run the pods. */
+  public SimulatedKubelet kubelets() {
+    return plane.kubelets().simulated();
   }
 }

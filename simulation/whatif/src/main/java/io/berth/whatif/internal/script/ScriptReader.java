@@ -10,6 +10,7 @@ import io.berth.manifests.Problems;
 import io.berth.manifests.Source;
 import io.berth.manifests.Sources;
 import io.berth.manifests.internal.StepReader;
+import io.berth.simulator.NodeFault;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.whatif.internal.resize.ResizeRequest;
 import io.berth.whatif.internal.script.Action.Target;
@@ -57,6 +58,8 @@ public final class ScriptReader {
     VERBS.put("resize", Set.of("container", "requests", "limits"));
     VERBS.put("lose", Set.of());
     VERBS.put("recover", Set.of());
+    VERBS.put("break", Set.of("fault", "reason", "count", "onlyGpus"));
+    VERBS.put("repair", Set.of());
   }
 
   private final Path folder;
@@ -160,6 +163,9 @@ public final class ScriptReader {
     if (action instanceof Action.Put put && value == null) {
       return verb + " " + String.join(", ", put.manifests().stream().map(Manifest::subject).toList());
     }
+    if (verb.equals("break")) {
+      return verb + " " + value + ": " + Objects.requireNonNull(fields.get("fault")).value();
+    }
     if (action instanceof Action.Scale scale) {
       return verb + " " + value + " to " + scale.replicas();
     }
@@ -184,7 +190,7 @@ public final class ScriptReader {
     if (verb.equals("create") || verb.equals("apply")) {
       return put(verb, field);
     }
-    boolean node = Set.of("cordon", "uncordon", "drain", "lose", "recover").contains(verb);
+    boolean node = Set.of("cordon", "uncordon", "drain", "lose", "recover", "break", "repair").contains(verb);
     Target target = field.value() instanceof String text ? target(text, node, field.origin(), verb) : null;
     if (target == null) {
       if (!(field.value() instanceof String)) {
@@ -200,6 +206,8 @@ public final class ScriptReader {
       case "drain" -> new Action.OnNode(target, NodeOperations::drain);
       case "lose" -> new Action.OnNode(target, NodeOperations::lose);
       case "recover" -> new Action.OnNode(target, NodeOperations::recover);
+      case "break" -> breakNode(target, step);
+      case "repair" -> new Action.OnNode(target, NodeOperations::repair);
       case "resize" -> resize(target, step);
       default -> scale(target, step);
     };
@@ -289,6 +297,54 @@ public final class ScriptReader {
       return null;
     }
     return new Action.Scale(target, count.intValue());
+  }
+
+  private @Nullable Action breakNode(Target target, StepReader.Step step) {
+    NodeFault fault = fault(step);
+    return fault == null ? null : new Action.OnNode(target, (nodes, name) -> nodes.breakNode(name, fault));
+  }
+
+  private @Nullable NodeFault fault(StepReader.Step step) {
+    String advice = "give refusesPods, noSandbox or neverEndsPods";
+    StepReader.Field field = step.fields().get("fault");
+    if (field == null) {
+      error(step.origin(), "fault", "is missing", advice);
+      return null;
+    }
+    NodeFault fault = switch (String.valueOf(field.value())) {
+      case "refusesPods" -> refusal(step);
+      case "noSandbox" -> NodeFault.noSandbox();
+      case "neverEndsPods" -> NodeFault.neverEndsPods();
+      default -> null;
+    };
+    if (fault == null) {
+      refuseValue(field, "fault", "a fault of a node", advice);
+    } else if (!(fault instanceof NodeFault.RefusesPods)) {
+      Stream.of("reason", "count", "onlyGpus").filter(step.fields()::containsKey)
+          .forEach(name -> error(step.origin(), name, "applies only to the fault refusesPods", "leave the field out"));
+    }
+    return fault;
+  }
+
+  private NodeFault refusal(StepReader.Step step) {
+    NodeFault.RefusesPods fault = NodeFault.refusesPods();
+    StepReader.Field reason = step.fields().get("reason");
+    if (reason != null && reason.value() instanceof String text && !text.isBlank()) {
+      fault = fault.withReason(text);
+    } else if (reason != null) {
+      refuseValue(reason, "reason", "a reason", "give a name such as TopologyAffinityError");
+    }
+    StepReader.Field count = step.fields().get("count");
+    if (count != null && count.value() instanceof Long pods && pods >= 1 && pods <= 100_000) {
+      fault = fault.withCount(pods.intValue());
+    } else if (count != null) {
+      refuseValue(count, "count", "a number of pods", "give a whole number from 1 to 100000");
+    }
+    StepReader.Field onlyGpus = step.fields().get("onlyGpus");
+    if (onlyGpus != null && !(onlyGpus.value() instanceof Boolean)) {
+      refuseValue(onlyGpus, "onlyGpus", "a boolean", "give true or false");
+    }
+    return onlyGpus != null && Boolean.TRUE.equals(onlyGpus.value()) ? fault.withOnlyGpus() : fault;
   }
 
   private Action resize(Target target, StepReader.Step step) {

@@ -115,6 +115,18 @@ public final class Checkpoints {
     }
   }
 
+  /** Notes that a stopped pod's containers start again. Like a replacement, they continue from the last checkpoint. */
+  void restarted(Pod pod) {
+    byUid.remove(pod.getMetadata().getUid());
+  }
+
+  /** Returns whether a run of this length reaches a checkpoint of the pod. */
+  static boolean savesWithin(Pod pod, Duration run) {
+    String text = pod.getMetadata().getAnnotations().get(ANNOTATION);
+    Duration interval = text == null ? null : parse(text);
+    return interval != null && interval.compareTo(run) <= 0;
+  }
+
   /** Returns the part of a running pod's run time that its predecessors have saved. */
   Duration inheritedBy(Pod pod) {
     Run run = byUid.get(pod.getMetadata().getUid());

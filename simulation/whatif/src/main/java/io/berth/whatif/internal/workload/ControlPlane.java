@@ -293,9 +293,9 @@ public final class ControlPlane {
     return loop;
   }
 
-  /** Returns whether a controller will act later, for a timer that was set by the given {@link VirtualTime#nanoTime}. */
+  /** Returns whether a controller or a refusing node will act later, for a timer that was set by the given {@link VirtualTime#nanoTime}. */
   public boolean isWaitingSince(long nanoTime) {
-    return loop.isWaitingSince(nanoTime);
+    return loop.isWaitingSince(nanoTime) || kubelets.areRefusingSince(nanoTime);
   }
 
   /** Returns whether a pod that had started by the given {@link VirtualTime#nanoTime} has yet to reach its run time. */

@@ -11,6 +11,7 @@ import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;
 import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.internal.PodRules;
+import io.berth.simulator.internal.kubelet.Incident;
 import io.berth.simulator.internal.kubelet.KubeletAccess;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment;
 import io.berth.whatif.internal.timeline.Changes;
@@ -20,12 +21,14 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,7 +55,19 @@ public final class Kubelets implements KubeletEnvironment {
   private final ExclusiveDisks disks;
   private final TimedEnds ends;
   private final Departures departures;
+  private final Timers timers;
+  /** The UIDs of the deleted pods that a faulty node does not end. */
+  private final Set<String> hanging = new HashSet<>();
+  private final List<IncidentListener> listeners = new ArrayList<>();
+  /** The {@link Timers#nanoTime} of the latest refusal. */
+  private OptionalLong lastRefusal = OptionalLong.empty();
   private boolean started;
+
+  /** A listener for the effects of faulty nodes and containers, as in {@link KubeletEnvironment#report}. */
+  @FunctionalInterface
+  public interface IncidentListener {
+    void happened(Pod pod, Incident incident, String cause);
+  }
 
   /**
    * Creates kubelets that do nothing until they are started.
@@ -64,6 +79,7 @@ public final class Kubelets implements KubeletEnvironment {
     this.cluster = cluster;
     this.client = client;
     this.served = served;
+    this.timers = timers;
     disks = new ExclusiveDisks(cluster);
     ends = new TimedEnds(cluster, timers, checkpoints);
     departures = new Departures(cluster, timers);
@@ -150,9 +166,42 @@ public final class Kubelets implements KubeletEnvironment {
     return ends.of(pod);
   }
 
+  @Override
+  public void report(Pod pod, Incident incident, String cause) {
+    listeners.forEach(listener -> listener.happened(pod, incident, cause));
+    switch (incident) {
+      case REFUSED -> {
+        lastRefusal = OptionalLong.of(timers.nanoTime());
+        ends.interrupt(pod);
+      }
+      case STUCK, CRASHED -> ends.interrupt(pod);
+      case STARTED -> ends.resume(pod);
+      case HANGING -> hanging.add(pod.getMetadata().getUid());
+    }
+  }
+
+  public void onIncident(IncidentListener listener) {
+    listeners.add(listener);
+  }
+
+  /** Returns whether a fault keeps the pod from running. */
+  public boolean isIdle(Pod pod) {
+    return ends.isIdle(pod);
+  }
+
+  /** Returns whether a refused pod has yet to fail, and no pod was refused after the given {@link Timers#nanoTime}. */
+  boolean areRefusingSince(long nanoTime) {
+    return lastRefusal.stream().anyMatch(at -> at <= nanoTime && timers.nanoTime() - at < Incident.REFUSAL_DELAY.toNanos());
+  }
+
+  /** Returns the kubelets, whose nodes can be broken and repaired. */
+  public SimulatedKubelet simulated() {
+    return kubelet;
+  }
+
   /** Returns whether the grace period of a pod is running whose UID does not match. */
   public boolean areStoppingExcept(Predicate<String> uids) {
-    return departures.isUnderWayExcept(uids);
+    return departures.isUnderWayExcept(uids.or(hanging::contains));
   }
 
   TimedEnds ends() {
@@ -237,6 +286,7 @@ public final class Kubelets implements KubeletEnvironment {
     }
     ends.deleted(pod);
     departures.forget(pod);
+    hanging.remove(pod.getMetadata().getUid());
     release(pod);
   }
 

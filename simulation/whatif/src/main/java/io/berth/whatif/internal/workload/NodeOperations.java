@@ -14,6 +14,7 @@ import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.NodeFault;
 import io.berth.simulator.controllers.NodeDrain;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.Node;
@@ -180,6 +181,16 @@ public final class NodeOperations {
   /** Makes the node ready again. */
   public void recover(String name) {
     setReady(name, "True");
+  }
+
+  /** Gives the node a fault that its status does not show. */
+  public void breakNode(String name, NodeFault fault) {
+    kubelets.simulated().breakNode(name, fault);
+  }
+
+  /** Ends the node's faults. */
+  public void repair(String name) {
+    kubelets.simulated().repairNode(name);
   }
 
   /** Deletes the node, its ResourceSlices and its pods at once. */

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.workload;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.simulator.internal.kubelet.ContainerFaults;
 import io.berth.simulator.internal.kubelet.StopExitCodes;
 import io.berth.whatif.internal.timeline.TimeText;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -22,13 +23,18 @@ public final class RunTimes {
 
   private static final String TEMPLATE = "spec.template.metadata.annotations";
   private static final List<String> WRONG_PLACES = List.of("metadata.annotations", "metadata.labels", "spec.template.metadata.labels");
-  private static final Pattern SIMILAR = Pattern.compile("(?i)berth\\.io/(sim.*|.*(run.?time|stop.?time|exit.?code|checkpoint.?interval))");
+  private static final Pattern SIMILAR =
+      Pattern.compile("(?i)berth\\.io/(sim.*|.*(run.?time|stop.?time|crash.?after|exit.?code|checkpoint.?interval))");
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final List<Setting> SETTINGS = List.of(
       new Setting(StopExitCodes.ANNOTATION, "exit code", text -> StopExitCodes.parse(text).isPresent(), "write a number from 0 to 255"),
       new Setting(StopTimes.ANNOTATION, "stop time", text -> !StopTimes.parse(text).isEmpty(), "write times like 5s or 2s,2s,1m"),
       new Setting(Checkpoints.ANNOTATION, "checkpoint interval", text -> Checkpoints.parse(text) != null,
           "write at least a minute, like 10m or 1h"),
+      new Setting(ContainerFaults.CRASH_AFTER, "crash time", text -> ContainerFaults.parseTime(text).isPresent(),
+          "write at least a second, like 75s or 30m"),
+      new Setting(ContainerFaults.START_ERROR, "start error", ContainerFaults.START_ERRORS::contains,
+          "write " + String.join(" or ", ContainerFaults.START_ERRORS)),
       new Setting(ANNOTATION, "run time", text -> parse(text) != null, "write at least a second, like 30s, 19m, 1h30m or 2d"));
 
   /** An annotation that tells the simulated kubelet how a pod behaves. */
@@ -67,7 +73,7 @@ public final class RunTimes {
   /**
    * Reports an invalid value or a misspelt key on a pod or a workload's template, and the key among labels or on the workload itself.
    * The {@linkplain StopExitCodes exit code}, the {@linkplain StopTimes stop time} and the {@linkplain Checkpoints checkpoint interval}
-   * are checked too.
+   * are checked too, as are the {@linkplain ContainerFaults faults of containers}.
    *
    * @param found the object as a cluster has it, if one does. An invalid value in it is only a guess, since any tenant can write one
    */
@@ -104,6 +110,12 @@ public final class RunTimes {
   private static String meantBy(String misspelt) {
     if (misspelt.contains("exit")) {
       return StopExitCodes.ANNOTATION;
+    }
+    if (misspelt.contains("crash")) {
+      return ContainerFaults.CRASH_AFTER;
+    }
+    if (misspelt.contains("error")) {
+      return ContainerFaults.START_ERROR;
     }
     if (misspelt.contains("check")) {
       return Checkpoints.ANNOTATION;

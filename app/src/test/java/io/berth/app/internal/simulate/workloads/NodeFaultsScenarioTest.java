@@ -1,0 +1,122 @@
+package io.berth.app.internal.simulate.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.internal.simulate.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Faulty nodes and containers in scripts. No run has {@code --until}, so each must end by itself. */
+final class NodeFaultsScenarioTest {
+  private static final String NODE = """
+      {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: 8, pods: 110, nvidia.com/gpu: 1}}}
+      """;
+  private static final String GPU = "containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 1}}}]";
+  private static final String HOUR = "berth.io/simulated-run-time: 1h";
+
+  @TempDir
+  private Path folder;
+
+  private static String job(String restartPolicy, String annotations) {
+    return ("- {at: 1m, create: {apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {backoffLimit: 2, "
+        + "template: {metadata: {annotations: {%s}}, spec: {restartPolicy: %s, %s}}}}}\n").formatted(annotations, restartPolicy, GPU);
+  }
+
+  private static String barePod(String annotations) {
+    return "- {at: 1m, create: {apiVersion: v1, kind: Pod, metadata: {name: p, annotations: {%s}}, spec: {restartPolicy: OnFailure, %s}}}\n"
+        .formatted(annotations, GPU);
+  }
+
+  private Ran play(String steps) throws IOException {
+    return Ran.withStdin(NODE, "simulate", "-", "--timeline", "--script", Files.writeString(folder.resolve("s.yaml"), steps).toString());
+  }
+
+  /** Returns the lines about the lives of pods, without their names. */
+  private List<String> lives(String steps) throws IOException {
+    Ran ran = play(steps);
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return ran.out().lines().map(String::strip)
+        .filter(line -> line.matches("\\S+  default/\\S+ (is refused|cannot start|crashes|starts|does not end|ended|is gone).*"))
+        .map(line -> line.replaceFirst(" default/\\S+ ", "")).toList();
+  }
+
+  @Test
+  void aJobBacksOffAfterEachRefusalUntilItsLimit() throws IOException {
+    assertThat(lives("- {at: 0s, break: n1, fault: refusesPods, onlyGpus: true}\n" + job("Never", HOUR))).containsExactly(
+        "1m is refused by n1: UnexpectedAdmissionError", "1m1s ended: Failed",
+        "1m10s is refused by n1: UnexpectedAdmissionError", "1m11s ended: Failed",
+        "1m30s is refused by n1: UnexpectedAdmissionError", "1m31s ended: Failed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Deployment", "StatefulSet"})
+  void endlessRefusalsAreReportedAsALoop(String kind) throws IOException {
+    Ran ran = play("""
+        - {at: 0s, break: n1, fault: refusesPods}
+        - {at: 1m, create: {apiVersion: apps/v1, kind: %s, metadata: {name: w}, spec: {selector: {matchLabels: {app: w}},
+            template: {metadata: {labels: {app: w}}, spec: {%s}}}}}
+        """.formatted(kind, GPU));
+    assertThat(ran.out()).contains("loop: ", "is refused by n1");
+  }
+
+  @Test
+  void theRunTimeBeginsWithTheRepair() throws IOException {
+    assertThat(lives("- {at: 0s, break: n1, fault: noSandbox}\n- {at: 3h, repair: n1}\n" + job("Never", HOUR)))
+        .containsExactly("1m cannot start on n1: PodSandboxNotReady", "3h starts on n1", "4h ended: Succeeded");
+  }
+
+  @Test
+  void aPodThatCannotStartCanBeDeleted() throws IOException {
+    assertThat(lives(barePod("berth.io/simulated-start-error: ImagePullBackOff") + "- {at: 1h, delete: pod/p, graceful: true}\n"))
+        .containsExactly("1m cannot start on n1: ImagePullBackOff", "1h is gone, leaves n1");
+  }
+
+  @Test
+  void aHangingPodStaysUntilTheRepair() throws IOException {
+    String steps = "- {at: 0s, break: n1, fault: neverEndsPods}\n" + barePod("") + "- {at: 2m, delete: pod/p, graceful: true}\n";
+    assertThat(lives(steps)).containsExactly("2m30s does not end on n1");
+    assertThat(lives(steps + "- {at: 1h, repair: n1}\n")).containsExactly("2m30s does not end on n1", "1h is gone, leaves n1");
+  }
+
+  @Test
+  void aCrashFailsAPodThatIsNeverRestarted() throws IOException {
+    assertThat(lives(job("Never", HOUR + ", berth.io/simulated-crash-after: 5m"))).hasSize(6)
+        .startsWith("6m crashes on n1", "6m ended: Failed", "11m10s crashes on n1");
+  }
+
+  @Test
+  void aRunEndsAfterTenRestartsOfAnEndlessCrashLoop() throws IOException {
+    assertThat(lives(barePod(HOUR + ", berth.io/simulated-crash-after: 1m"))).hasSize(20)
+        .startsWith("2m crashes on n1", "2m1s starts on n1", "3m1s crashes on n1", "3m12s starts on n1");
+  }
+
+  @Test
+  void aCrashedPodContinuesFromItsCheckpoint() throws IOException {
+    assertThat(lives(barePod(HOUR + ", berth.io/simulated-crash-after: 30m, berth.io/simulated-checkpoint-interval: 20m")))
+        .containsExactly("31m crashes on n1", "31m1s starts on n1", "1h1m1s crashes on n1", "1h1m2s starts on n1",
+            "1h21m2s ended: Succeeded");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "break: n1 | fault: is missing",
+    "break: n1, fault: slow | give refusesPods, noSandbox or neverEndsPods",
+    "break: n1, fault: noSandbox, count: 1 | applies only to the fault refusesPods",
+    "break: n1, fault: refusesPods, count: 0 | give a whole number from 1",
+    "repair: n2 | there is no node/n2"})
+  void aWrongStepIsRefusedWithItsCause(String step, String message) throws IOException {
+    assertThat(play("- {at: 0s, " + step + "}\n").err()).contains(message);
+  }
+
+  @Test
+  void aWrongCrashTimeIsRefused() throws IOException {
+    assertThat(play(barePod("berth.io/simulated-crash-after: soon")).err()).contains("invalid crash time \"soon\"");
+  }
+}
