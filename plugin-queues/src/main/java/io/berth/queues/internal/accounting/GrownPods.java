@@ -91,7 +91,7 @@ public final class GrownPods {
   }
 
   private void note(Vacancy place, PodInfo pod) {
-    Resources granted = pod.resources().onNode().minus(DeferredResizes.ungrantedOf(pod, handle.effectiveRequests()));
+    Resources granted = DeferredResizes.grantedTo(pod, handle.effectiveRequests());
     note(place, new Noted(pod, granted.get(ResourceName.CPU), granted.get(ResourceName.MEMORY)));
   }
 
@@ -143,7 +143,46 @@ public final class GrownPods {
   /** Returns the nodes that are held for a pending pod, and on which a pod has asked to grow. */
   public Set<String> nodesHeldFor(PodInfo replacement) {
     return byPlace.isEmpty() ? Set.of()
-        : placesOf(replacement).filter(Vacancy::holdsNode).map(place -> place.pod().nodeName()).collect(Collectors.toSet());
+        : Stream.concat(placesOf(replacement), vacancies.filledBy(replacement).stream()).filter(place -> isHeldFor(replacement, place))
+            .map(place -> place.pod().nodeName()).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the amounts that pods on a node have asked for, but that may not count against any of these pending pods, by UID. On the
+   * {@linkplain #nodesHeldFor nodes of a replica}, a resize counts only if the kubelet can grant it. That depends on the pods that leave,
+   * so arithmetic must leave out every deferred resize there, or it would rule out room that the filter accepts.
+   */
+  public Map<String, Resources> ungrantedOn(NodeInfo node, List<PodInfo> pending) {
+    if (byPlace.isEmpty() || vacancies.on(node.name()).stream().noneMatch(place -> isHeldForAny(pending, place))) {
+      return Map.of();
+    }
+    return node.pods().stream().filter(PodInfo::resizeDeferred)
+        .collect(Collectors.toMap(PodInfo::uid, pod -> DeferredResizes.ungrantedOf(pod, handle.effectiveRequests())));
+  }
+
+  /** Returns the least that a node's pods count against a pending pod once some of them have gone. */
+  public Resources leastRequestedOn(NodeInfo node, PodInfo pending, List<PodInfo> gone) {
+    Resources requested = gone.isEmpty() ? node.requested() : node.requested().minus(PlannedUsage.requests(gone.stream()));
+    for (Map.Entry<String, Resources> deferred : ungrantedOn(node, List.of(pending)).entrySet()) {
+      if (gone.stream().noneMatch(pod -> pod.uid().equals(deferred.getKey()))) {
+        requested = requested.minus(deferred.getValue());
+      }
+    }
+    return requested;
+  }
+
+  private boolean isHeldForAny(List<PodInfo> pending, Vacancy place) {
+    return byPlace.containsKey(place) && pending.stream().anyMatch(pod -> isHeldFor(pod, place));
+  }
+
+  /** A winner has filled its place, whose room its own request holds from then on. */
+  private boolean isHeldFor(PodInfo replacement, Vacancy place) {
+    if (!replacement.nodeName().isEmpty() || !byPlace.containsKey(place)) {
+      return false;
+    }
+    PodInfo heir = place.heir();
+    return heir == null ? place.holdsNode() && vacancies.mayFill(replacement, place)
+        : place.hasHeir(replacement) && heir.nodeName().equals(place.pod().nodeName());
   }
 
   private Stream<Vacancy> placesOf(PodInfo replacement) {

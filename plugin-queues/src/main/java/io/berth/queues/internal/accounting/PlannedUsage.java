@@ -280,11 +280,10 @@ public final class PlannedUsage {
     return room.leavingPods();
   }
 
-  /** Returns the requests on a node without its leaving pods, and with the winners of its room other than the pod. */
-  public Resources requestedOn(NodeInfo node, PodInfo pod) {
-    Stream<PodInfo> arriving = room.placementsOn(node.name()).stream().map(RoomRequest.Placement::pod)
-        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid()));
-    return node.requested().plus(requests(arriving)).minus(requests(node.pods().stream().filter(this::isLeaving)));
+  /** Returns the requests of the winners that are on their way to a node, other than the pod. */
+  public Resources arrivingOn(NodeInfo node, PodInfo pod) {
+    return requests(room.placementsOn(node.name()).stream().map(RoomRequest.Placement::pod)
+        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid())));
   }
 
   /** Returns the winners of the node's room that are not placed yet. */

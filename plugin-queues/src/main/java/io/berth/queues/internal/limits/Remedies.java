@@ -11,10 +11,12 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.queues.internal.accounting.Batch;
 import io.berth.queues.internal.accounting.ClaimAlternatives;
@@ -323,7 +325,12 @@ public final class Remedies implements QueueListener {
   private boolean mayFitWithoutLeavingPods(PodInfo pod) {
     return handle.podGroups().canBePlacedAlone(pod) && leavingSoon(handle).stream().map(PodInfo::nodeName).distinct()
         .flatMap(name -> Stream.ofNullable(handle.snapshot().node(name)))
-        .anyMatch(node -> PlannedUsage.mayFit(pod, node, queues.planned().requestedOn(node, pod)));
+        .anyMatch(node -> PlannedUsage.mayFit(pod, node, plannedRequestsOn(node, pod)));
+  }
+
+  private Resources plannedRequestsOn(NodeInfo node, PodInfo pod) {
+    List<PodInfo> leaving = node.pods().stream().filter(queues.planned()::isLeaving).toList();
+    return queues.vacancies().grown().leastRequestedOn(node, pod, leaving).plus(queues.planned().arrivingOn(node, pod));
   }
 
   /** Leaves the other pods to a later task once the budget is spent. */

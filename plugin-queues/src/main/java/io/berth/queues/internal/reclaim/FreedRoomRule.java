@@ -204,8 +204,7 @@ final class FreedRoomRule implements WakeUpRule {
       }
       boolean countsGpus = takesDevicesOn(node, pod) ? countsDevices : countsResources;
       List<PodInfo> gone = yieldingTo(job, node);
-      boolean hasResources = PlannedUsage.mayFit(pod, node, gone.isEmpty() ? node.requested()
-          : node.requested().minus(PlannedUsage.requests(gone.stream())));
+      boolean hasResources = PlannedUsage.mayFit(pod, node, queues.vacancies().grown().leastRequestedOn(node, pod, gone));
       if (hasResources ? !(countsGpus && lacksGpus(job.gpusOf(pod), node, gone)) : !countsResources) {
         return countsGpus && lacksPlaces(job, snapshot);
       }

@@ -66,6 +66,8 @@ final class JobNeeds {
   private final Map<String, List<Inventory.PodRoom>> leaving = new HashMap<>();
   private final Map<String, List<Inventory.PodRoom>> winners = new HashMap<>();
   private final Map<String, NodeRoom> rooms = new HashMap<>();
+  /** The deferred parts of resizes that those rooms leave out, by UID. Such a pod frees only the rest. */
+  private final Map<String, Resources> ungranted = new HashMap<>();
 
   /**
    * Members that need the same of a node.
@@ -260,10 +262,13 @@ final class JobNeeds {
 
   /** A resource that the node does not list may be provided by devices. */
   private NodeRoom countRoomOn(NodeInfo node) {
+    Map<String, Resources> deferred = inventory.queues.vacancies().grown().ungrantedOn(node, job.pods());
+    ungranted.putAll(deferred);
+    Resources requested = deferred.values().stream().reduce(node.requested(), Resources::minus);
     double[] free = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       long allocatable = node.allocatable().get(resources.get(i));
-      free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - node.requested().get(resources.get(i)));
+      free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - requested.get(resources.get(i)));
     }
     Arrays.fill(free, resources.size(), gpuColumn, 1);
     NodeGpus.Row row = countsGpus ? inventory.queues.nodes().of(node) : null;
@@ -297,7 +302,8 @@ final class JobNeeds {
 
   /** Frees the room of a pod, or with a negative sign takes it. */
   void free(NodeRoom room, PodInfo pod, List<GpuUse> gpus, int sign) {
-    room.free(amounts(pod.resources().onNode()), sign);
+    Resources deferred = ungranted.get(pod.uid());
+    room.free(amounts(deferred == null ? pod.resources().onNode() : pod.resources().onNode().minus(deferred)), sign);
     if (countsGpus) {
       room.free(exceptOwnClaims(gpus), sign);
     }

@@ -26,13 +26,18 @@ public final class DeferredResizes {
     return pod.resizeDeferred() ? pod.resources().onNode().minus(requests.of(withAllocatedSpec(pod.pod())).onNode()) : Resources.EMPTY;
   }
 
+  /** Returns the part of the pod's charge on its node that the kubelet has granted. */
+  public static Resources grantedTo(PodInfo pod, EffectiveRequests requests) {
+    return pod.resources().onNode().minus(ungrantedOf(pod, requests));
+  }
+
   /**
    * Returns the size of each of a node's pods, by UID, once the kubelet has granted the resizes that fit beside just these pods. Such a
    * resize counts as granted already, since a pod that was bound to its room would lose the race and fail.
    */
   public static Map<String, Resources> expectedSizes(Collection<PodInfo> pods, Resources allocatable, EffectiveRequests requests) {
     Map<String, Resources> sizes = new HashMap<>();
-    pods.forEach(pod -> sizes.put(pod.uid(), pod.resources().onNode().minus(ungrantedOf(pod, requests))));
+    pods.forEach(pod -> sizes.put(pod.uid(), grantedTo(pod, requests)));
     Resources granted = sizes.values().stream().reduce(Resources.EMPTY, Resources::plus);
     for (PodInfo pod : pods) {
       if (pod.resizeDeferred() && ungrantedOf(pod, requests).fits(allocatable, granted)) {

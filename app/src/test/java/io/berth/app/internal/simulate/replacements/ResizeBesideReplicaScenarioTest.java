@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica, a job and a cache fill the CPUs of a node. The cache asks for six more, and the replica is replaced at minute 10. */
 @ExtendWith(CheckedShortcuts.class)
@@ -105,6 +106,32 @@ class ResizeBesideReplicaScenarioTest {
     assertThat(outcome.starts("api")).containsExactly(0, 10);
     assertThat(outcome.minutes("preempted", "cache")).isEmpty();
     assertThat(outcome.minutes("preempted", "train")).isEmpty();
+  }
+
+  /** The index asks for more than the node has free even without the cache. */
+  private static GpuStory twoResizes(int quotaOfJob, Work... others) {
+    return GpuStory.nodes(1).queue("serving", 2).queue("lab", quotaOfJob).queue("tools", 1)
+        .at("0s", api(), deployment("index", "tools", 0).cpus(4).priority("polite")).at("0s", others)
+        .step("5m", GROW).step("6m", "resize: pod/index-*, requests: {cpu: 30}").step("10m", DELETE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void aSecondResizeThatStaysDeferredDoesNotProtectTheServerThatGrew(int quotaOfJob) throws IOException {
+    GpuOutcome outcome = play(twoResizes(quotaOfJob, job("train", "lab", 5).cpus(48), cache().priority("polite")));
+
+    assertThat(outcome.seconds("preempted", "cache")).containsExactly(631);
+    assertThat(outcome.seconds("bound", "api")).containsExactly(0, 661);
+    assertThat(outcome.minutes("preempted", "train")).isEmpty();
+    assertThat(outcome.minutes("preempted", "index")).isEmpty();
+  }
+
+  @Test
+  void aSecondResizeThatStaysDeferredDoesNotHideRoomThatComesFree() throws IOException {
+    GpuOutcome outcome = play(twoResizes(5, job("train", "lab", 4).cpus(42), job("short", "lab", 1).cpus(6).runs("10m45s"),
+        deployment("cache", "tools", 1).cpus(4).priority("polite")));
+
+    assertThat(outcome.seconds("bound", "api")).containsExactly(0, 645);
   }
 
   @Test
