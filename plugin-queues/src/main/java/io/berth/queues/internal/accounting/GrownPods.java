@@ -9,7 +9,9 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.DeferredResizes;
+import io.berth.objects.internal.SetMaps;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.room.PodControllers.Replica;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pods whose resizes may take the room of a {@link Vacancy}. The kubelet grants a resize as soon as it fits, and knows of no hold. So
@@ -40,6 +44,8 @@ public final class GrownPods {
   private final Usage<String> placed;
   /** The grown pods of each place, by UID. */
   private final Map<Vacancy, Map<String, Noted>> byPlace = new LinkedHashMap<>();
+  /** The places that have grown pods, oldest first. A replica would otherwise read all places of its service. */
+  private final Map<Replica, Set<Vacancy>> byPosition = new HashMap<>();
   /** A pod that has taken the place of a pending replica, by that replica's UID. It outlasts the place, for the replica's message. */
   private final Map<String, PodInfo> afterExpiry = new HashMap<>();
 
@@ -81,13 +87,17 @@ public final class GrownPods {
 
   void removed(Vacancy place) {
     byPlace.remove(place);
+    SetMaps.remove(byPosition, place.replica, place);
   }
 
   /** The grown pods stay with their nodes. */
   void swapped(Vacancy one, Vacancy other) {
-    Map<String, Noted> ofOne = byPlace.remove(one);
-    Optional.ofNullable(byPlace.remove(other)).ifPresent(pods -> byPlace.put(one, pods));
-    Optional.ofNullable(ofOne).ifPresent(pods -> byPlace.put(other, pods));
+    Map<String, Noted> ofOne = byPlace.getOrDefault(one, Map.of());
+    Map<String, Noted> ofOther = byPlace.getOrDefault(other, Map.of());
+    removed(one);
+    removed(other);
+    ofOther.values().forEach(noted -> note(one, noted));
+    ofOne.values().forEach(noted -> note(other, noted));
   }
 
   private void note(Vacancy place, PodInfo pod) {
@@ -97,6 +107,7 @@ public final class GrownPods {
 
   private void note(Vacancy place, Noted noted) {
     byPlace.computeIfAbsent(place, _ -> new LinkedHashMap<>()).putIfAbsent(noted.pod.uid(), noted);
+    byPosition.computeIfAbsent(place.replica, _ -> new TreeSet<>(Vacancy.OLDEST_FIRST)).add(place);
   }
 
   private Stream<PodInfo> stayingOn(String node) {
@@ -135,8 +146,8 @@ public final class GrownPods {
     return staying.stream().filter(pod -> takers.contains(pod.uid())).toList();
   }
 
-  /** Returns the {@linkplain #takersOf takers} of the places that a pending pod may fill. */
-  public List<PodInfo> takersFrom(PodInfo replacement) {
+  /** Returns the {@linkplain #takersOf takers} of the places that a pending pod may fill. {@link RoomTakers} shares the answer. */
+  List<PodInfo> takersFrom(PodInfo replacement) {
     return placesOf(replacement).flatMap(place -> takersOf(place).stream()).distinct().toList();
   }
 
@@ -186,14 +197,25 @@ public final class GrownPods {
   }
 
   private Stream<Vacancy> placesOf(PodInfo replacement) {
-    return replacement.nodeName().isEmpty()
-        ? vacancies.openTo(replacement).filter(place -> byPlace.containsKey(place) && vacancies.mayFill(replacement, place))
-        : Stream.empty();
+    Replica position = positionWithGrownPods(replacement);
+    return position == null ? Stream.empty()
+        : byPosition.getOrDefault(position, Set.of()).stream().filter(place -> vacancies.mayFill(replacement, place));
   }
 
-  /** Returns a running pod that has taken the room of this pending replica, also after the hold has ended. */
+  /** Returns the position of a pending replica if any of its places has grown pods, or else {@code null}. */
+  @Nullable Replica positionWithGrownPods(PodInfo replacement) {
+    Replica position = byPosition.isEmpty() || !replacement.nodeName().isEmpty() ? null : vacancies.positionOf(replacement);
+    return byPosition.containsKey(position) ? position : null;
+  }
+
+  /**
+   * Returns a running pod that has taken the room of this pending replica, also after the hold has ended. If the replica waits for one
+   * predecessor, only that place concerns it.
+   */
   public Optional<PodInfo> blamedBy(PodInfo replacement) {
-    return takersFrom(replacement).stream().findFirst()
+    Vacancy claimed = vacancies.claimedBy(replacement);
+    Stream<Vacancy> places = claimed == null ? placesOf(replacement) : Stream.of(claimed);
+    return places.flatMap(place -> takersOf(place).stream()).findFirst()
         .or(() -> Optional.ofNullable(afterExpiry.get(replacement.uid())).filter(pod -> !LivePods.isGoing(handle, pod)));
   }
 

@@ -287,6 +287,10 @@ public final class Vacancies {
         && place.membership.queue().equals(queues.job(pod).membership().queue());
   }
 
+  @Nullable Replica positionOf(PodInfo pod) {
+    return identity.apply(pod);
+  }
+
   public @Nullable Vacancy leftBy(PodInfo pod) {
     return byUid.get(pod.uid());
   }

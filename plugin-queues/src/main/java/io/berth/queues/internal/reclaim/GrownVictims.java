@@ -37,9 +37,8 @@ final class GrownVictims implements VictimRule {
 
   /** Returns the preemptible servers without GPUs and outside gangs that have grown into the job's room. */
   List<PricedUnit> units() {
-    GrownPods grown = shared.queues.vacancies().grown();
     List<PodInfo> servers =
-        job.core().stream().flatMap(member -> grown.takersFrom(member).stream()).distinct().filter(this::isExpendable).toList();
+        job.core().stream().flatMap(member -> givers.takers.from(member).stream()).distinct().filter(this::isExpendable).toList();
     return servers.isEmpty() ? List.of()
         : givers.inventory.unitsWithin(servers).stream().filter(unit -> unit.pods().size() == 1 && unit.size(QueueResource.GPU) == 0)
             .toList();

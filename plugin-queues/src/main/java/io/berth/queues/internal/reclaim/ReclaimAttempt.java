@@ -291,7 +291,7 @@ final class ReclaimAttempt {
   /** Returns whether the attempt may get as far as a search, whose refusal also holds for equal pods. */
   boolean mayBeShared() {
     return (job.hasLowerPriorities(queues) || entitlement(Entitlement.Scope.NONE).check().excess() == null)
-        && queues.vacancies().grown().takersFrom(job.head()).isEmpty() && refusalOf(job.head()) == null;
+        && givers.takers.from(job.head()).isEmpty() && refusalOf(job.head()) == null;
   }
 
   /** Returns why the job may not ask at all, or {@code null}. */

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.queues.internal.accounting.RunningJobs;
+import io.berth.queues.internal.accounting.RoomTakers;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.fairshare.ReclaimCheck;
 import io.berth.queues.internal.search.Inventory;
@@ -33,6 +34,7 @@ final class ReclaimableUnits {
 
   final Inventory inventory;
   final QuotaAdvice advice;
+  final RoomTakers takers;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Map<Section, Stock> stocks = new HashMap<>();
@@ -63,6 +65,7 @@ final class ReclaimableUnits {
     this.queues = shared.queues;
     this.inventory = new Inventory(profile, services, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps);
     this.advice = new QuotaAdvice(shared);
+    this.takers = new RoomTakers(queues, services.shortcutCheck);
   }
 
   /** Returns the queues that run preemptible pods and may give them up, with stand-ins for pods without a queue and orphans. */
@@ -159,5 +162,6 @@ final class ReclaimableUnits {
   void forget(List<PricedUnit> victims) {
     Set<String> changed = inventory.forget(victims);
     stocks.keySet().removeIf(section -> changed.contains(section.queue));
+    takers.clear();
   }
 }
