@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.internal.simulate.GpuInput;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,5 +28,11 @@ final class JobThatNeverPreemptsScenarioTest {
 
     assertThat(pending(secondVictim, "", "priorityClassName: patient")).contains(cause);
     assertThat(pending(secondVictim, "priorityClassName: patient", "")).contains(cause);
+  }
+
+  @Test
+  void theDetailsDoNotBlameThePodForThePolicyOfItsJobsClass() {
+    assertThat(pending("other-1", "priorityClassName: patient", "")).contains("the job's preemptionPolicy is Never")
+        .doesNotContain("the pod's preemptionPolicy");
   }
 }
