@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Compares the statuses, scores and hints of the four volume plugins, each by itself, and plays timelines with volumes. */
@@ -103,16 +104,27 @@ final class VolumesSuite implements Suite {
     return Stream.concat(byScript, byPreemption).anyMatch(pod -> podsBefore.path(pod).has("binding"));
   }
 
-  private static boolean isSavedAttemptFrom(int step, Mismatch mismatch) {
+  /** Returns whether Berth has only left out attempts that upstream makes in this step or a later one. */
+  static boolean isSavedAttemptFrom(int step, Mismatch mismatch) {
     Matcher place = ATTEMPTS.matcher(mismatch.where());
-    if (!place.matches() || Integer.parseInt(place.group(1)) < step) {
+    if (!place.matches() || Integer.parseInt(place.group(1)) < step
+        || List.of(mismatch.actual(), mismatch.expected()).contains(Mismatch.ABSENT)) {
       return false;
     }
     if (place.group(2).equals("cycles")) {
-      return mismatch.actual().length() < mismatch.expected().length();
+      return isSubsequence(JsonMapper.shared().readTree(mismatch.actual()), JsonMapper.shared().readTree(mismatch.expected()));
     }
-    return !List.of(mismatch.actual(), mismatch.expected()).contains(Mismatch.ABSENT)
-        && Integer.parseInt(mismatch.actual()) < Integer.parseInt(mismatch.expected());
+    return Integer.parseInt(mismatch.actual()) < Integer.parseInt(mismatch.expected());
+  }
+
+  private static boolean isSubsequence(JsonNode part, JsonNode whole) {
+    int matched = 0;
+    for (JsonNode cycle : whole) {
+      if (cycle.equals(part.path(matched))) {
+        matched++;
+      }
+    }
+    return matched == part.size();
   }
 
   @Override
