@@ -4,6 +4,7 @@ import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.TurnPhrases;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -17,12 +18,10 @@ import java.util.regex.Pattern;
  */
 public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   /** The notice of a job that has reserved its queue's limit, and no nodes. */
-  static final String LIMIT_HELD = "the queue's limit is held for this job";
+  static final String LIMIT_HELD = TurnPhrases.LIMIT_HELD;
 
   private static final int NAMED_NODES = 8;
-  /** A new leader recognises the job whose turn it was by these words in its condition. */
-  private static final String HELD_ON = "room is held for this job on ";
-  private static final Pattern NAMES = Pattern.compile(HELD_ON + "nodes? ([\\w.-]*\\w(, [\\w.-]*\\w)*)");
+  private static final Pattern NAMES = Pattern.compile(TurnPhrases.HELD_NODES);
 
   public static TurnNotice of(JobHold hold) {
     return new TurnNotice(
@@ -32,7 +31,7 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
 
   /** Returns whether the pod's condition says that it is its job's turn. */
   public static boolean isShownBy(PodInfo pod) {
-    return reasonOf(pod).contains(HELD_ON);
+    return reasonOf(pod).contains(TurnPhrases.HELD_ON);
   }
 
   /** Returns whether the pod's condition says that its job has reserved the limit. */
@@ -61,6 +60,6 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   @Override
   public String toString() {
     return nodes.isEmpty() ? LIMIT_HELD
-        : HELD_ON + Figures.nodes(nodes, NAMED_NODES) + start.map(time -> "; it can start by " + time).orElse("");
+        : TurnPhrases.HELD_ON + Figures.nodes(nodes, NAMED_NODES) + start.map(time -> "; it can start by " + time).orElse("");
   }
 }

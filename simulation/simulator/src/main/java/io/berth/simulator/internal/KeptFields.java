@@ -33,10 +33,6 @@ final class KeptFields {
   /** Berth's own annotations, and those that exist to start a rollout. A restart by kubectl notes a time, which is kept anyway. */
   private static final Pattern ANNOTATION_FAMILIES = Pattern.compile("(?i)berth\\.io/.*|.*checksum.*|.*config-?hash|rollme");
 
-  /** Reports quote the messages of these conditions, or a decision depends on them. Kubernetes' own components write them. */
-  private static final Set<String> READ_MESSAGES = Set.of(
-      "PodScheduled", "DisruptionTarget", "PodResizePending", "ReplicaFailure", "Failed", "FailureTarget", "DisruptionAllowed");
-
   private static final Shape NAME = matching("[\\w.-]+");
   private static final Shape TEXT_MAP = computed((_, _) -> TEXT);
   private static final Shape ANNOTATIONS = computed((key, _) -> isKeptAnnotation(key) ? TEXT : NOTHING);
@@ -47,8 +43,8 @@ final class KeptFields {
       .with(REFERENCE, "ownerReferences");
   private static final Shape OBJECT = texts("apiVersion", "kind").with(METADATA, "metadata");
   private static final Shape CONDITION = texts("type", "status", "reason");
-  private static final Shape CONDITION_WITH_MESSAGE = CONDITION.orElse(
-      (field, condition) -> field.equals("message") && READ_MESSAGES.contains(String.valueOf(condition.get("type"))) ? TEXT : NOTHING);
+  private static final Shape CONDITION_WITH_MESSAGE =
+      CONDITION.orElse((field, condition) -> field.equals("message") ? KeptMessages.of(condition) : NOTHING);
   private static final Shape STATUS = texts("phase").with(CONDITION, "conditions");
   private static final Shape RESOURCES = NOTHING.with(TEXT_MAP, "requests", "limits").with(texts("request"), "claims");
 
@@ -186,7 +182,7 @@ final class KeptFields {
       case "/ReplicationController", "apps/ReplicaSet", "apps/Deployment", "apps/StatefulSet", "apps/DaemonSet", "batch/Job" ->
           object(WORKLOAD_SPEC, WORKLOAD_STATUS);
       case "batch/CronJob" -> object(CRON_JOB_SPEC, NOTHING.with(REFERENCE, "active"));
-      case "policy/PodDisruptionBudget" -> object(ALL, NOTHING.with(CONDITION_WITH_MESSAGE, "conditions"));
+      case "policy/PodDisruptionBudget" -> object(ALL, NOTHING.with(CONDITION, "conditions"));
       case "scheduling.k8s.io/PriorityClass" -> OBJECT.with(TEXT, "preemptionPolicy");
       case "node.k8s.io/RuntimeClass" -> OBJECT.with(TEXT, "handler").with(ALL, "overhead", "scheduling");
       case "/PersistentVolumeClaim" -> VOLUME_CLAIM;

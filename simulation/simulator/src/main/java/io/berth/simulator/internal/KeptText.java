@@ -127,14 +127,17 @@ public final class KeptText {
       return switch (value) {
         case Map<?, ?> object -> copyObject(object, shape, path, isElement);
         case List<?> list -> list.stream().map(element -> copy(element, shape, path, true)).toList();
-        case String text -> isKept(text, shape, path) ? text : placeholder.apply(text);
+        case String text -> isKeptAnywhere(text) || isReadByCaller(path) ? text : shape.reduce(text, placeholder);
         case null, default -> value;
       };
     }
 
-    private boolean isKept(String text, Shape shape, Path path) {
-      return text.isEmpty() || shape.keeps(text) || TIME.matcher(text).matches()
-          || (path.parent != null && isRead.test(path.parent.key, path.key));
+    private static boolean isKeptAnywhere(String text) {
+      return text.isEmpty() || TIME.matcher(text).matches();
+    }
+
+    private boolean isReadByCaller(Path path) {
+      return path.parent != null && isRead.test(path.parent.key, path.key);
     }
   }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Asks each question twice: about whole objects, and about what a dump keeps of them. Each password of the inputs is "hush". */
 @Tag("slow")
@@ -32,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class DumpedExamplesScenarioTest {
   private static final Path EXAMPLES = Path.of("../examples");
   private static final Path OPERATORS = Path.of("src/test/resources/dump/operators.yaml");
+  private static final Path WAITING = Path.of("src/test/resources/dump/waiting.yaml");
   private static final Path OWN_RULES = Path.of("src/test/resources/dump/rules.yaml");
 
   private final WorkloadRules rules = WorkloadRules.read(List.of(OWN_RULES), new Problems());
@@ -117,6 +119,21 @@ final class DumpedExamplesScenarioTest {
     assertThat(ran.out()).contains("etl-executor", "render-gpu", "crawl");
     assertThat(objects).asString().contains("hush");
     assertThat(dumped(objects)).asString().doesNotContain("hush");
+  }
+
+  /** The nodes are equal, so only the message shows that the turn is for the second. */
+  @Test
+  void waitingPodsHaveTheSameAnswersWithoutTheTextThatTheirMessagesQuote() throws IOException {
+    List<Map<?, ?>> objects = objectsIn(WAITING);
+    String question = "simulate --config @config/gpu-cluster.yaml --until 10s -o json";
+
+    ObjectNode expected = JsonMapper.shared().readValue(ask(objects, question).out(), ObjectNode.class);
+    ObjectNode actual = JsonMapper.shared().readValue(ask(dumped(objects), question).out(), ObjectNode.class);
+
+    assertThat(expected.remove("pendingOnCluster").toString()).contains("hush");
+    assertThat(actual.remove("pendingOnCluster").toString()).contains("on node n1", "2 Insufficient cpu").doesNotContain("hush");
+    assertThat(actual).isEqualTo(expected);
+    assertThat(actual.path("pending").toString()).contains("room is held for this job on node n1");
   }
 
   @Test

@@ -147,13 +147,30 @@ final class DumpedTextTest {
     assertThat(omitted.omitFrom(deployment)).asString().contains(key + "=" + (isKept ? value : "<omitted 1>"));
   }
 
+  /** The parts in brackets are omitted. */
   @ParameterizedTest
-  @CsvSource({"DisruptionTarget, true", "PodScheduled, true", "Ready, false", "example.com/ready, false"})
-  void aConditionKeepsItsMessageOnlyIfItIsRead(String type, boolean isKept) {
-    Map<String, Object> status = Map.of("conditions", List.of(Map.of("type", type, "message", "some words")));
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      Pod                 | PodScheduled      | SchedulerError        | [admission webhook "vault" denied the request: hush]
+      Pod                 | PodScheduled      | Unschedulable         | 0/3 nodes are available: [1 token hush expired, ]2 Insufficient cpu.
+      Pod                 | PodScheduled      | Unschedulable         | [hush; ]room is held for this job on nodes a, b and 2 more; [hush]
+      Pod                 | PodScheduled      | Unschedulable         | [hush; ]the queue's limit is held for this job
+      Pod                 | DisruptionTarget  | PreemptionByScheduler | berth: preempting to accommodate a higher priority pod
+      Pod                 | DisruptionTarget  | ByOperator            | [login with hush has failed]
+      Pod                 | PodResizePending  | Deferred              | Node didn't have enough resource: cpu
+      Pod                 | Ready             | Deferred              | [hush]
+      ReplicaSet          | ReplicaFailure    | FailedCreate          | [admission webhook "policy" denied PASSWORD=hush]
+      ReplicaSet          | ReplicaFailure    | FailedCreate          | [pods "web" is forbidden: exceeded ]quota[: hush]
+      Job                 | Failed            | PodFailurePolicy      | Container c for pod default/p failed with exit code 3
+      Job                 | Failed            | ByOperator            | [hush]
+      PodDisruptionBudget | DisruptionAllowed | SyncFailed            | [conversion webhook https://user:hush@example.com failed]
+      """)
+  void aConditionKeepsOnlyThePartsOfItsMessageThatAreRead(String kind, String type, String reason, String message) {
+    String version = Map.of("ReplicaSet", "apps/v1", "Job", "batch/v1", "PodDisruptionBudget", "policy/v1").getOrDefault(kind, "v1");
+    Map<String, Object> condition = Map.of("type", type, "reason", reason, "message", message.replaceAll("[\\[\\]]", ""));
 
-    assertThat(omitted.omitFrom(Map.of("apiVersion", "v1", "kind", "Pod", "status", status))).asString()
-        .contains("message=" + (isKept ? "some words" : "<omitted 1>"));
+    Object dumped = omitted.omitFrom(Map.of("apiVersion", version, "kind", kind, "status", Map.of("conditions", List.of(condition))));
+
+    assertThat(texts(dumped).map(text -> text.replaceAll("<omitted \\d+>", "[]"))).contains(message.replaceAll("\\[.*?]", "[]"));
   }
 
   @Test
