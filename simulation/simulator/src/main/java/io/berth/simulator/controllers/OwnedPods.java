@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,22 +42,31 @@ final class OwnedPods {
    * Watches pods.
    *
    * @param changed hears of each owner whose pods have changed
+   * @param listener is called for every pod of the cluster
    */
-  OwnedPods(Session session, ResourceKind<?> kind, Consumer<ObjectKey> changed) {
-    this(session, kind, changed, (key, before, after) -> {});
+  OwnedPods(Session session, ResourceKind<?> kind, Consumer<ObjectKey> changed, Mirror.Listener<Pod> listener) {
+    this(session, kind, changed, listener, _ -> true);
   }
 
-  /** As above; the listener is called for every pod of the cluster. */
-  OwnedPods(Session session, ResourceKind<?> kind, Consumer<ObjectKey> changed, Mirror.Listener<Pod> listener) {
+  private OwnedPods(
+      Session session, ResourceKind<?> kind, Consumer<ObjectKey> changed, Mirror.Listener<Pod> listener, Predicate<Pod> isListed) {
     this.session = session;
     this.kind = kind;
-    this.byOwner = new Index<>(pod -> Owned.controllerUid(pod, kind));
+    this.byOwner = new Index<>(pod -> isListed.test(pod) ? Owned.controllerUid(pod, kind) : "");
     this.changed = changed;
     this.expectations = new Expectations(session.timers());
     this.pods = session.mirror(ResourceKind.PODS, (key, before, after) -> {
       podChanged(key, before, after);
       listener.changed(key, before, after);
     });
+  }
+
+  /**
+   * Watches pods for a controller that neither counts nor deletes finished pods. A node that refuses pods leaves thousands of them, which
+   * each reconciliation would otherwise read.
+   */
+  static OwnedPods withoutFinished(Session session, ResourceKind<?> kind, Consumer<ObjectKey> changed) {
+    return new OwnedPods(session, kind, changed, (_, _, _) -> {}, pod -> !PodPhases.isFinished(pod));
   }
 
   private void podChanged(ObjectKey key, @Nullable Pod before, @Nullable Pod after) {
@@ -94,7 +104,7 @@ final class OwnedPods {
         .ifPresent(seconds -> queue.addAfter(owner, Duration.ofSeconds(seconds)));
   }
 
-  /** All pods that the object controls, by name. */
+  /** Returns the pods that the object controls, by name. They include finished pods, except {@link #withoutFinished}. */
   List<Pod> of(HasMetadata owner) {
     return byOwner.get(uid(owner));
   }

@@ -3,7 +3,6 @@ package io.berth.simulator.controllers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.objects.internal.Beans;
-import io.berth.objects.internal.PodPhases;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
@@ -41,7 +40,7 @@ final class ReplicaSetSession {
     this.session = session;
     this.queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     this.sets = session.mirror(ResourceKind.REPLICA_SETS, this::setChanged);
-    this.pods = new OwnedPods(session, ResourceKind.REPLICA_SETS, queue::add);
+    this.pods = OwnedPods.withoutFinished(session, ResourceKind.REPLICA_SETS, queue::add);
     pods.awaitAvailability(queue,
         key -> Optional.ofNullable(sets.get(key)).map(ReplicaSet::getSpec).map(spec -> spec.getMinReadySeconds()));
   }
@@ -65,7 +64,7 @@ final class ReplicaSetSession {
     pods.scale(set, set.getSpec().getTemplate(), set.getSpec().getReplicas(), active, () -> relatedPods(set), sync);
     int available = (int) active.stream().filter(pod -> sync.isAvailable(pod, set.getSpec().getMinReadySeconds())).count();
     ReplicaSetStatus status = status(set, active, available);
-    status.setTerminatingReplicas((int) all.stream().filter(pod -> !PodPhases.isFinished(pod)).count() - active.size());
+    status.setTerminatingReplicas(all.size() - active.size());
     if (active.size() == Rollout.wanted(set) && !scaled.contains(key)) {
       return sync.finish(ResourceKind.REPLICA_SETS, set, status);
     }

@@ -21,7 +21,7 @@ final class ReplicationSession {
   ReplicationSession(Session session) {
     this.session = session;
     WorkQueue<ObjectKey> queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
-    pods = new OwnedPods(session, ResourceKind.REPLICATION_CONTROLLERS, queue::add);
+    pods = OwnedPods.withoutFinished(session, ResourceKind.REPLICATION_CONTROLLERS, queue::add);
     controllers = session.mirror(ResourceKind.REPLICATION_CONTROLLERS, (key, before, after) -> {
       pods.forgetIfGone(key, before, after);
       queue.add(key);
