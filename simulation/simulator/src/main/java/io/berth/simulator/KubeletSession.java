@@ -215,7 +215,8 @@ final class KubeletSession {
     if (afterCrash != null) {
       return write(pod, afterCrash);
     }
-    boolean starting = !(isRunning(pod) && PodRules.isReady(pod)) && !KubeletStatus.hasStuckContainer(pod) && environment.mayRun(pod);
+    boolean staysStuck = !run.stuck && KubeletStatus.hasStuckContainer(pod); // the cause of a simulated fault may have ended
+    boolean starting = !(isRunning(pod) && PodRules.isReady(pod)) && !staysStuck && environment.mayRun(pod);
     if (starting && !isRunning(pod)) {
       return begin(pod, run, end);
     }

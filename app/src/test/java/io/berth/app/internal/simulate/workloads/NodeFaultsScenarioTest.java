@@ -63,7 +63,27 @@ final class NodeFaultsScenarioTest {
         - {at: 1m, create: {apiVersion: apps/v1, kind: %s, metadata: {name: w}, spec: {selector: {matchLabels: {app: w}},
             template: {metadata: {labels: {app: w}}, spec: {%s}}}}}
         """.formatted(kind, GPU));
-    assertThat(ran.out()).contains("loop: ", "is refused by n1");
+    assertThat(ran.out()).contains("loop: ", "is refused by n1", "pods of " + kind + " default/w fail again and again")
+        .doesNotContain("evict");
+  }
+
+  @Test
+  void aLeaderWorkerSetReplacesItsRefusedPodsAndTheReportNamesThatGuess() throws IOException {
+    Ran ran = play("""
+        - {at: 0s, break: n1, fault: refusesPods, count: 3}
+        - {at: 1m, create: {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, metadata: {name: l}, spec: {replicas: 1,
+            leaderWorkerTemplate: {size: 2, workerTemplate: {spec: {containers: [{name: main, image: app}]}}}}}}
+        """);
+
+    assertThat(ran.out().lines().filter(line -> line.contains("is refused by n1"))).hasSize(3);
+    assertThat(ran.out()).contains("2 placed, 0 pending", "RecreateGroupOnPodRestart restarts its group");
+  }
+
+  @Test
+  void aPodStartsOnceItsStartErrorIsRemoved() throws IOException {
+    String mend = "- {at: 1h, patch: pod/p, with: {metadata: {annotations: {berth.io/simulated-start-error: null}}}}\n";
+    assertThat(lives(barePod(HOUR + ", berth.io/simulated-start-error: CreateContainerConfigError") + mend))
+        .containsExactly("1m cannot start on n1: CreateContainerConfigError", "1h starts on n1", "2h ended: Succeeded");
   }
 
   @Test

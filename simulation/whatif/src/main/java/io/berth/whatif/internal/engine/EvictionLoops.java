@@ -139,6 +139,9 @@ final class EvictionLoops {
     if (pod.getStatus().getConditions().stream().anyMatch(condition -> "DeletionByTaintManager".equals(condition.getReason()))) {
       series.plugins.add("taint-eviction-controller");
     }
+    if (!pod.isMarkedForDeletion() && PodPhases.isFinished(pod) && plane.kubelets().isIdle(pod)) {
+      series.countFailure();
+    }
     loops.round(series, Workloads.subject(Workloads.root(pod, plane.cluster())), series.rounds() + 1 >= Loop.ROUNDS);
     if (lost.isLoop() && lost.atLastInstant >= Loop.ROUNDS) {
       plane.pause(PAUSE); // or the clock would never advance

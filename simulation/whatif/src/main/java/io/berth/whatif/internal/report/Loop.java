@@ -33,6 +33,8 @@ public final class Loop {
   private Duration from;
   private Duration to;
   private long rounds;
+  /** The rounds in which the pod was not evicted, but failed for a fault of its node or its containers. */
+  private long failures;
 
   public Loop(Kind kind, Duration now) {
     this.kind = kind;
@@ -45,6 +47,11 @@ public final class Loop {
     to = now;
     detail = latestDetail;
     rounds++;
+  }
+
+  /** Notes that the pod of the next round has failed without an eviction. */
+  public void countFailure() {
+    failures++;
   }
 
   public long rounds() {
@@ -74,17 +81,25 @@ public final class Loop {
     from = other.from.compareTo(from) < 0 ? other.from : from;
     to = other.to.compareTo(to) > 0 ? other.to : to;
     rounds += other.rounds;
+    failures += other.failures;
   }
 
   public String sentence() {
     String by = plugins.isEmpty() ? "" : " by " + String.join(", ", plugins);
     return switch (kind) {
       case EVICTIONS ->
-          "pods of " + detail + " are evicted again and again" + by + (preemptors.isEmpty() ? "" : " for " + names(preemptors));
+          "pods of " + detail + " " + lossVerb() + " again and again" + by + (preemptors.isEmpty() ? "" : " for " + names(preemptors));
       case RETRIES ->
           names(pods) + (pods.size() == 1 ? " is" : " are") + " tried again and again" + (by.isEmpty() ? "" : ", and rejected" + by);
       case PLANS -> "plans" + by + " for " + names(pods) + " fail again and again";
     };
+  }
+
+  private String lossVerb() {
+    if (failures == 0) {
+      return "are evicted";
+    }
+    return failures == rounds ? "fail" : "fail or are evicted";
   }
 
   private static String names(Collection<String> keys) {
@@ -99,7 +114,7 @@ public final class Loop {
 
   private String text() {
     String figures = switch (kind) {
-      case EVICTIONS -> rounds + " evictions: " + names(pods);
+      case EVICTIONS -> rounds + (failures == 0 ? " evictions: " : " lost pods: ") + names(pods);
       case RETRIES -> rounds + " attempts; the last: " + detail;
       case PLANS -> rounds + " plans; the last: " + detail;
     };
