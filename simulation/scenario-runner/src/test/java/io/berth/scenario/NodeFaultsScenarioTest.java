@@ -3,6 +3,7 @@ package io.berth.scenario;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.EventSink;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class NodeFaultsScenarioTest {
@@ -20,12 +22,12 @@ final class NodeFaultsScenarioTest {
     return Scenario.withNodes(node("n1").cpu("4")).when("n1 breaks", stage -> stage.breakNode("n1", fault));
   }
 
-  private static Pod stored(Stage stage, String name) {
+  private static @Nullable Pod stored(Stage stage, String name) {
     return stage.cluster().get(ResourceKind.PODS, "default", name);
   }
 
   private static PodStatus status(Stage stage, String name) {
-    return stored(stage, name).getStatus();
+    return requireNonNull(stored(stage, name)).getStatus();
   }
 
   private static ContainerStatus container(Stage stage) {
@@ -67,7 +69,7 @@ final class NodeFaultsScenarioTest {
       public void synced() {}
 
       @Override
-      public void stopped(Throwable cause) {}
+      public void stopped(@Nullable Throwable cause) {}
     };
     broken(NodeFault.refusesPods())
         .when("a watch opens", stage -> {

@@ -60,10 +60,14 @@ final class TestApiServerTest {
   }
 
   private <T extends HasMetadata> Watcher<T> recorder() {
+    return recorder(object -> object.getMetadata().getName());
+  }
+
+  private <T extends HasMetadata> Watcher<T> recorder(Function<T, String> description) {
     return new Watcher<>() {
       @Override
       public void eventReceived(Action action, T object) {
-        events.add(action + " " + object.getMetadata().getName());
+        events.add(action + " " + description.apply(object));
       }
 
       @Override
@@ -102,6 +106,20 @@ final class TestApiServerTest {
       client.configMaps().withName("other").delete();
 
       expect("ADDED between", "ADDED other", "MODIFIED before", "DELETED between", "DELETED other");
+    }
+  }
+
+  @Test
+  void anObjectThatLeavesASelectorIsDeletedInItsPreviousStateWithItsNewVersion() throws InterruptedException {
+    cluster.create(map("moved", Map.of("team", "a")));
+    Watcher<ConfigMap> watcher =
+        recorder(map -> map.getMetadata().getLabels().get("team") + " " + map.getMetadata().getResourceVersion());
+    String listed = client.configMaps().list().getMetadata().getResourceVersion();
+
+    try (var _ = client.configMaps().withLabel("team", "a").withResourceVersion(listed).watch(watcher)) {
+      cluster.update(map("moved", Map.of("team", "b")));
+
+      expect("DELETED a " + client.configMaps().withName("moved").get().getMetadata().getResourceVersion());
     }
   }
 
