@@ -6,6 +6,7 @@ import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.resize.queues.internal.AccountingAccess;
+import io.berth.resize.queues.internal.CoreDecisions;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.math.BigDecimal;
 import java.util.List;
@@ -45,6 +46,17 @@ final class AccountingInternals implements AccountingAccess {
   @Override
   public ClaimCeilings ceilings(QueueAccounting accounting) {
     return accounting.ceilings();
+  }
+
+  @Override
+  public CoreDecisions cores(QueueAccounting accounting) {
+    return accounting.cores;
+  }
+
+  @Override
+  public boolean lacksRefusedPods(QueueAccounting accounting, QueuePod pod) {
+    GangCores.Minimum core = accounting.job(pod).core();
+    return core != null && accounting.cores.lacksRefusedPods(core);
   }
 
   @Override

@@ -79,7 +79,7 @@ public final class QueueAccounting {
   private final PodIndex nominatedByQueue = new PodIndex();
   private final PodIndex terminatingByQueue = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
-  private final GangCores cores = new GangCores();
+  final GangCores cores;
   private int placedFractions;
   private JobRules rules = JobRules.defaults();
 
@@ -116,6 +116,7 @@ public final class QueueAccounting {
     this.listener = listener;
     this.tree = new QueueTree(listener);
     this.pools = new NodePools(tree);
+    this.cores = new GangCores(tree, this::recharge);
     this.unassigned = new UnassignedPods(tree, listener);
   }
 
@@ -213,6 +214,7 @@ public final class QueueAccounting {
     } else if (owners.find(owner) == null) {
       owners.setAbsent(Owners.Owner.withoutLabels(owner));
       recharge(byOwner.get(owner.key()));
+      cores.afterChange();
     }
   }
 
@@ -226,15 +228,19 @@ public final class QueueAccounting {
 
   /** With {@code forQuota}, a claim that only preemptible pods share so far counts too. */
   QueueAmounts demand(QueuePod pod, String node, String queue, boolean forQuota) {
-    GpuRequest request = pod.gpus();
-    BigDecimal count = request.isFraction() ? gpus.share(request, node).multiply(BigDecimal.valueOf(request.devices())) : BigDecimal.ZERO;
-    for (String claim : request.claims()) {
+    BigDecimal count = fractionOf(pod, node);
+    for (String claim : pod.gpus().claims()) {
       String payer = payers.payer(claim, queue);
       if (payer == null || payer.equals(pod.key()) || (forQuota && !payers.countsAgainstQuota(claim, queue))) {
         count = count.add(gpus.claimed(claim, node));
       }
     }
     return pod.requests().plusGpus(count.add(beyondRequests(pod, node)));
+  }
+
+  private BigDecimal fractionOf(QueuePod pod, String node) {
+    GpuRequest request = pod.gpus();
+    return request.isFraction() ? gpus.share(request, node).multiply(BigDecimal.valueOf(request.devices())) : BigDecimal.ZERO;
   }
 
   /** Returns the difference between the cost of the pod's extended resources and the GPUs that their names stand for. */
@@ -488,6 +494,7 @@ public final class QueueAccounting {
       }
       default -> setOwner(object, exists);
     }
+    cores.afterChange();
   }
 
   private void setNode(String name, @Nullable Node node) {
@@ -535,6 +542,7 @@ public final class QueueAccounting {
           : byOwner.keys().stream().filter(key -> key.startsWith(ref.groupKind() + "/") && key.endsWith("/" + ref.name()))
               .sorted().toList();
       keys.forEach(key -> recharge(byOwner.get(key)));
+      cores.afterChange();
     }
   }
 
@@ -654,6 +662,11 @@ public final class QueueAccounting {
   }
 
   private void setPod(String key, @Nullable QueuePod pod) {
+    Charge known = charges.get(key);
+    GangCores.Minimum core = known == null ? null : known.job().core();
+    if (core != null) {
+      cores.beforeChangeIn(core);
+    }
     if (pod != null && !pod.ended()) {
       update(pod, job(pod));
     } else {
@@ -662,6 +675,7 @@ public final class QueueAccounting {
       book(key, null);
     }
     recharge(cores.update());
+    cores.afterChange();
   }
 
   private void update(QueuePod pod, PodJob job) {
@@ -726,8 +740,13 @@ public final class QueueAccounting {
       cores.remove(key, old);
     }
     if (after != null && now != null) {
-      cores.put(after.pod(), now, after.job().membership().preemptible());
+      cores.put(new CoreSelection.Member(after.pod(), after.job().membership(), demandAlone(after.pod())), now);
     }
+  }
+
+  /** Returns the pod's demand as if it shared no claim. */
+  private QueueAmounts demandAlone(QueuePod pod) {
+    return pod.requests().plusGpus(fractionOf(pod, pod.node()).add(claimedGpus(List.of(pod))));
   }
 
   private Charge charge(QueuePod pod, PodJob job) {

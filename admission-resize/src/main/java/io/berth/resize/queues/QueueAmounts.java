@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Exact amounts of resources, with GPUs of all kinds added up as one decimal number. Immutable. */
@@ -89,6 +90,17 @@ public final class QueueAmounts {
   /** Returns whether every amount is zero. */
   public boolean isZero() {
     return gpus.signum() == 0 && resources.isEmpty();
+  }
+
+  /** Returns whether there is more of a resource that queues bound. */
+  boolean exceeds(QueueAmounts other) {
+    return Stream.of(QueueResource.values()).anyMatch(resource -> get(resource).compareTo(other.get(resource)) > 0);
+  }
+
+  /** Returns the resources that queues bound, with zero for each negative amount. */
+  QueueAmounts atLeastZero() {
+    return of(Math.max(0, resources.get(ResourceName.CPU)), Math.max(0, resources.get(ResourceName.MEMORY)))
+        .plusGpus(gpus.max(BigDecimal.ZERO));
   }
 
   boolean anyNegative() {

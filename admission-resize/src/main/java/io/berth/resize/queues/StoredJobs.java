@@ -18,11 +18,14 @@ import java.util.function.Consumer;
  * The jobs that the next leader may be unable to derive, as a part of the stored state: those of the pods that have lost the owner
  * which names their queue, and those of the placed pods of deleted or custom owners. The list of a custom kind can fail while the API server
  * works. A stored job counts only where its owner cannot be read.
+ *
+ * <p>It also has the {@linkplain CoreHistory#decisions decisions} on the cores of semi-preemptible gangs.
  */
 final class StoredJobs {
   private static final String PART = "jobs";
   /** The jobs whose class never preempts. A further field of the first part would make the states of earlier versions invalid. */
   private static final String NON_PREEMPTING_PART = "nonPreemptingJobs";
+  private static final String CORES_PART = "gangCores";
   private static final Set<String> BUILT_IN = Set.of("v1", "apps/v1", "batch/v1");
 
   private final QueueAccounting accounting;
@@ -39,6 +42,9 @@ final class StoredJobs {
   /** A job with the UIDs of its pods. */
   private record Stored(Values job, List<String> pods) {}
 
+  /** A pod, by its UID, that is in the core of its gang or was refused. */
+  private record Decision(String pod, boolean inCore) {}
+
   StoredJobs(QueueAccounting accounting) {
     this.accounting = accounting;
   }
@@ -47,17 +53,31 @@ final class StoredJobs {
   void addTo(StoredParts state) {
     state.add(PART, Stored.class, () -> save(false), entries -> restore(entries, false));
     state.add(NON_PREEMPTING_PART, Stored.class, () -> save(true), entries -> restore(entries, true));
+    state.add(CORES_PART, Decision.class, this::saveCores, this::restoreCores);
     accounting.kept.onNewEntry(state::changed);
+    accounting.cores.onNewDecision(state::changed);
   }
 
   /** Parses a scheduler's state, and returns the change that gives its jobs to another accounting. */
   static Consumer<QueueAccounting> in(ConfigMap state) {
     List<Stored> entries = StateFormat.entriesIn(state, PART, Stored.class);
     List<Stored> nonPreempting = StateFormat.entriesIn(state, NON_PREEMPTING_PART, Stored.class);
+    List<Decision> decisions = StateFormat.entriesIn(state, CORES_PART, Decision.class);
     return accounting -> {
       new StoredJobs(accounting).restore(entries, false);
       new StoredJobs(accounting).restore(nonPreempting, true);
+      new StoredJobs(accounting).restoreCores(decisions);
     };
+  }
+
+  private List<Decision> saveCores() {
+    return accounting.cores.decisions().entrySet().stream().map(entry -> new Decision(entry.getKey(), entry.getValue())).toList();
+  }
+
+  private void restoreCores(List<Decision> decisions) {
+    Map<String, Boolean> byUid = new HashMap<>();
+    decisions.forEach(decision -> byUid.put(decision.pod, decision.inCore));
+    accounting.cores.restore(byUid);
   }
 
   /** The kept jobs come last, so that they are the last to be left out. */

@@ -4,15 +4,19 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.state.StateFormat;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The core of a semi-preemptible gang whose status names none. */
 @Tag("gangs")
@@ -43,7 +49,7 @@ final class GangCoresTest {
   private static Pod boundAt(int second, PodFixture fixture) {
     Pod pod = fixture.on("n").phase("Running").obj();
     pod.getStatus().setConditions(List.of(new PodConditionBuilder().withType("PodScheduled").withStatus("True")
-        .withLastTransitionTime("2026-01-01T00:00:0" + second + "Z").build()));
+        .withLastTransitionTime(Instant.parse("2026-01-01T00:00:00Z").plusSeconds(second).toString()).build()));
     return pod;
   }
 
@@ -81,6 +87,152 @@ final class GangCoresTest {
 
     accounting.put(boundAt(2, member("b").cpu("6")), RULE);
     assertThat(coreIn(accounting)).containsExactly("a", "first");
+  }
+
+  private static KaiQueue department(int cpus) {
+    return KaiQueue.of("top", "").withQuota("cpu", 1000 * cpus);
+  }
+
+  /** Returns an accounting with a gang that needs two pods, in a queue whose department has this quota. */
+  private static QueueAccounting under(int cpus, HasMetadata... objects) {
+    var accounting = new QueueAccounting();
+    List.of(department(cpus), KaiQueue.of("q", "top"), gang(2, null, List.of())).forEach(object -> accounting.put(object, RULE));
+    List.of(objects).forEach(object -> accounting.put(object, RULE));
+    return accounting;
+  }
+
+  private static HasMetadata[] twoSmallAndALargeBorrower() {
+    return new HasMetadata[] {boundAt(1, member("a")), boundAt(1, member("b")), boundAt(2, member("large").cpu("6"))};
+  }
+
+  @Test
+  void aLargerBorrowerJoinsOnlyWhenTheQuotaCoversIt() {
+    QueueAccounting accounting = under(6, twoSmallAndALargeBorrower());
+
+    accounting.removePod("default/a");
+    assertThat(coreIn(accounting)).containsExactly("b");
+
+    accounting.putQueue(department(7));
+    assertThat(coreIn(accounting)).containsExactly("b", "large");
+
+    accounting.putQueue(department(1));
+    accounting.put(member("c").obj(), RULE);
+    assertThat(coreIn(accounting)).as("a lowered quota demotes no pod").containsExactly("b", "large");
+  }
+
+  @Test
+  void replacementsStayTheCoreBesideAnOlderBorrower() {
+    QueueAccounting accounting = under(6, twoSmallAndALargeBorrower());
+    List.of("default/a", "default/b").forEach(accounting::removePod);
+    List.of(member("c").obj(), member("d").obj()).forEach(pod -> accounting.put(pod, RULE));
+    accounting.putQueue(department(8));
+    assertThat(coreIn(accounting)).containsExactly("c", "d");
+
+    List.of(boundAt(3, member("c")), boundAt(3, member("d"))).forEach(pod -> accounting.put(pod, RULE));
+    assertThat(coreIn(accounting)).containsExactly("c", "d");
+  }
+
+  @Test
+  void aBorrowerThatIsNoLargerThanTheDepartedMemberNeedsNoQuota() {
+    QueueAccounting accounting = under(0, boundAt(1, member("a")), boundAt(1, member("b").cpu("3")), boundAt(2, member("large").cpu("6")),
+        boundAt(3, member("medium").cpu("2")));
+
+    accounting.removePod("default/b");
+
+    assertThat(coreIn(accounting)).containsExactly("a", "medium");
+  }
+
+  @Test
+  void aBorrowerTakesNoQuotaFromTheCoreOfAnotherGangNorFromItsMissingMember() {
+    QueueAccounting accounting = under(10, twoSmallAndALargeBorrower());
+    accounting.putPodGroup(KaiPodGroup.of("default", "other", "q").withMinMember(2).withPreemptibility("semi-preemptible"));
+    List.of("x", "y").forEach(name -> accounting.put(boundAt(3, pod(name).cpu("3").annotation(KaiPodGroup.ANNOTATION, "other")), RULE));
+
+    accounting.removePod("default/a");
+    assertThat(coreIn(accounting)).containsExactly("b", "x", "y");
+
+    accounting.removePod("default/x");
+    assertThat(coreIn(accounting)).containsExactly("b", "y");
+
+    accounting.removePod("default/y");
+    assertThat(coreIn(accounting)).containsExactly("b", "large");
+  }
+
+  @Test
+  void aRaisedMinimumTakesInNoLargerBorrowerBeyondTheQuota() {
+    QueueAccounting accounting = under(3, twoSmallAndALargeBorrower());
+    accounting.put(boundAt(1, member("a")), RULE);
+
+    accounting.putPodGroup(gang(3, null, List.of()));
+
+    assertThat(coreIn(accounting)).containsExactly("a", "b");
+  }
+
+  /** Members are bound whenever the quota lets them, and end at random. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void noHistoryTakesTheCoreBeyondTheQuotaAndEqualPodsJoinOldestFirst(int largest) {
+    for (int seed = 0; seed < 100; seed++) {
+      var random = new Random(seed);
+      int quota = 2 + random.nextInt(2 * largest);
+      QueueAccounting accounting = under(quota);
+      List<String> running = new ArrayList<>();
+      for (int step = 10; step < 60; step++) {
+        PodFixture next = member("p" + step).cpu("" + (1 + random.nextInt(largest)));
+        if (!running.isEmpty() && random.nextBoolean()) {
+          accounting.removePod("default/" + running.remove(random.nextInt(running.size())));
+        } else if (new CapacityCheck(accounting).blockOf(QueuePod.of(next.obj(), RULE)) == null) {
+          accounting.put(next.obj(), RULE);
+          accounting.put(boundAt(10 * step, next), RULE);
+          running.add("p" + step);
+        }
+
+        assertThat(accounting.tree().usage("q").allocatedNonPreemptible().get(QueueResource.CPU).intValue()).as("seed %d", seed)
+            .isLessThanOrEqualTo(1000 * quota);
+        if (largest == 1) {
+          assertThat(coreIn(accounting)).as("seed %d", seed).isEqualTo(running.stream().limit(2).toList());
+        }
+      }
+    }
+  }
+
+  /** Returns the core at a first sight, which must not depend on the order of the pods. */
+  private static List<String> coreAtFirstSight(int cpus, HasMetadata... pods) {
+    List<String> core = coreIn(under(cpus, pods));
+    assertThat(coreIn(under(cpus, List.of(pods).reversed().toArray(HasMetadata[]::new)))).isEqualTo(core);
+    return core;
+  }
+
+  @Test
+  void atFirstSightOnlyALikelyBorrowerNeedsQuota() {
+    Pod large = boundAt(60, member("large").cpu("6"));
+
+    assertThat(coreAtFirstSight(2, boundAt(0, member("a")), large)).containsExactly("a");
+    assertThat(coreAtFirstSight(7, boundAt(0, member("a")), large)).containsExactly("a", "large");
+    assertThat(coreAtFirstSight(2, large, boundAt(900, member("a")), boundAt(900, member("b")))).containsExactly("a", "b");
+    assertThat(coreAtFirstSight(0, large, boundAt(59, member("a")))).containsExactly("a", "large");
+    assertThat(coreAtFirstSight(0, large, boundAt(60, member("twin").cpu("6")), boundAt(900, member("a")), boundAt(900, member("b"))))
+        .containsExactly("large", "twin");
+    assertThat(coreAtFirstSight(0, large, boundAt(0, member("head").label("ray.io/node-type", "head")))).containsExactly("head", "large");
+  }
+
+  @Test
+  void aWebhookFollowsTheDecisionsOfTheScheduler() {
+    Pod large = boundAt(60, member("large").cpu("6"));
+    QueueAccounting accounting = under(7, boundAt(0, member("a")), large);
+
+    follow(accounting, large, false);
+    assertThat(coreIn(accounting)).containsExactly("a");
+
+    accounting.putQueue(department(2));
+    follow(accounting, large, true);
+    assertThat(coreIn(accounting)).containsExactly("a", "large");
+  }
+
+  private static void follow(QueueAccounting accounting, Pod pod, boolean inCore) {
+    byte[] state = StateFormat.write(Map.of("gangCores", List.of(Map.of("pod", QueuePod.of(pod, RULE).uid(), "inCore", inCore))), _ -> {});
+    OwnerWatches.jobsStoredIn(new ConfigMapBuilder().addToBinaryData(StateFormat.KEY, Base64.getEncoder().encodeToString(state)).build())
+        .accept(accounting);
   }
 
   @Test

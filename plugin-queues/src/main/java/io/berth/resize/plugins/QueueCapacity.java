@@ -306,6 +306,7 @@ public final class QueueCapacity
   @Override
   public void start() {
     queues.lost().review();
+    queues.promotions().start();
     queues.alternatives().keepToSmallest(
         queues.pending().podKeys().stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).filter(this::isNominated).toList());
   }

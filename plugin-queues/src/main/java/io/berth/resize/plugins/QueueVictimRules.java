@@ -16,7 +16,9 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.gangs.IndexedGroup;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,10 @@ final class QueueVictimRules {
 
   @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
+    VictimGroup aroundCore = counted == null ? null : groupAroundCore(pod, counted);
+    if (aroundCore != null) {
+      return aroundCore;
+    }
     if (counted == null || !queues.ranks().mayBeGroup(counted, pod.namespace())) {
       return null;
     }
@@ -99,5 +105,31 @@ final class QueueVictimRules {
     }
     VictimGroup group = new RunningJobs(queues, handle).of(counted);
     return group.minimum() > 1 || group.leaders() > 0 ? group : null;
+  }
+
+  /**
+   * Returns a gang whose incomplete core is its minimum, or {@code null} if no pod of the core runs. Its borrowers could otherwise leave only
+   * with the core, which is protected, and would keep another queue's quota for good.
+   */
+  private @Nullable VictimGroup groupAroundCore(PodInfo pod, QueuePod counted) {
+    if (!AccountingAccess.get().lacksRefusedPods(accounting, counted)) {
+      return null;
+    }
+    if (handle.podGroups().of(pod) instanceof IndexedGroup gang) {
+      return gang.restartsWhole() ? null : groupAroundCore(gang.nameOf(gang.root()), gang.placed());
+    }
+    VictimGroup group = new RunningJobs(queues, handle).of(counted);
+    return groupAroundCore(group.name(), group.members());
+  }
+
+  private @Nullable VictimGroup groupAroundCore(String name, List<PodInfo> placed) {
+    List<PodInfo> members = placed.stream().filter(member -> !member.terminating() && !handle.room().isVictim(member))
+        .sorted(Comparator.comparing(this::isPreemptible)).toList();
+    int core = (int) members.stream().filter(member -> !isPreemptible(member)).count();
+    return core == 0 ? null : new VictimGroup(name, members, core, core);
+  }
+
+  private boolean isPreemptible(PodInfo pod) {
+    return queues.job(pod).membership().preemptible();
   }
 }

@@ -37,6 +37,11 @@ public interface AccountingAccess {
 
   ClaimCeilings ceilings(QueueAccounting accounting);
 
-  /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
+  CoreDecisions cores(QueueAccounting accounting);
+
+  /** Returns whether the pod's gang has an incomplete core, and running borrowers that were not allowed to join it. */
+  boolean lacksRefusedPods(QueueAccounting accounting, QueuePod pod);
+
+  /** Has a scheduler store the jobs and cores that its successor may be unable to derive. */
   void storeJobs(QueueAccounting accounting, StoredParts state);
 }

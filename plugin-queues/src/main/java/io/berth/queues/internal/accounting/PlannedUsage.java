@@ -166,7 +166,7 @@ public final class PlannedUsage {
         (pod, queue) -> keptFrom(pod, queue).plus(of(queue)).minus(reserved(queue)).minus(accounting.tree().usage(queue)));
   }
 
-  private QueueUsage keptFrom(QueuePod pod, String queue) {
+  QueueUsage keptFrom(QueuePod pod, String queue) {
     return reservedBefore(pod, queue, held.view()).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue));
   }
 

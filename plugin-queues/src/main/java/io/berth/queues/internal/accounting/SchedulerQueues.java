@@ -90,6 +90,7 @@ public final class SchedulerQueues implements QueueListener {
   private final HeldRoom held;
   private final Supplier<SchedulingRules> rules;
   private final OrphanPods orphans;
+  private final CorePromotions promotions;
   private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
@@ -116,6 +117,8 @@ public final class SchedulerQueues implements QueueListener {
     jobRoom = new JobRoomInQueues(handle, services.shortcutCheck, services.precedence, services.queueRules, accounting, vacancies);
     planned = new PlannedUsage(handle, services.room, services.held, services.shortcutCheck, accounting, jobRoom, this::lost);
     planned.onChange(queue -> version++);
+    promotions = new CorePromotions(handle, AccountingAccess.get().cores(accounting), planned);
+    subscribers.add(promotions);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
     lost = new PodsOnUnreachableNodes(handle, services.loopFailures, this);
     tainted = new TaintedGpus(services.engine, accounting, this::gpusChanged);
@@ -227,6 +230,10 @@ public final class SchedulerQueues implements QueueListener {
   public @Nullable Instant orphanProtectedUntil(PodInfo pod) {
     QueuePod counted = counted(pod);
     return counted == null ? null : orphans.protectedUntil(accounting.membership(counted).queue());
+  }
+
+  public CorePromotions promotions() {
+    return promotions;
   }
 
   public UnusedReservations unusedReservations() {

@@ -13,9 +13,13 @@ import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A semi-preemptible gang of queue {@code b} that needs two pods, and whose status names no core. */
@@ -68,6 +72,46 @@ final class SemiPreemptibleScenarioTest {
     cluster(7, 2).arrives(member(in("b", "b-large", 4)), member(in("b", "b0", 1)), member(in("b", "b1", 1)), member(in("b", "b2", 1)))
         .after(LONG).then(placed("b", 4)).when("a pod of the core ends", stage -> stage.delete("b0")).after(LONG)
         .arrives(in("a", "owner", 5)).after(LONG).then(evicted("b-large")).then(placed("owner", 1)).run();
+  }
+
+  /** The large pod is bound so soon after the small ones that only the scheduler's memory shows it as a borrower. */
+  private static Scenario withLargeBorrower(int quota) {
+    return cluster(8, quota).withStoredState().arrives(members(2)).after(SETTLE).arrives(member(in("b", "large", 6))).after(LONG)
+        .when("a pod of the core is deleted", stage -> stage.delete("b0")).after(SETTLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aLargeBorrowerStaysReclaimableWhenTheCoreEndsOrIsReplaced(boolean replaced, boolean restarted) {
+    Scenario story = withLargeBorrower(2);
+    if (replaced) {
+      story = story.when("the other is deleted", stage -> stage.delete("b1")).after(SETTLE)
+          .arrives(member(in("b", "b2", 1)), member(in("b", "b3", 1))).after(SETTLE);
+    }
+    if (restarted) {
+      story = story.when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(SETTLE);
+    }
+    story.arrives(in("a", "owner", 6)).after(Duration.ofMinutes(3)).then(evicted("large")).then(placed("owner", 1))
+        .then(placed("b", replaced ? 2 : 1)).run();
+  }
+
+  @Test
+  void aRefusedBorrowerOfASubgroupIsReclaimedAlone() {
+    KaiPodGroup group = gang("b");
+    group.setSpec(new KaiPodGroup.Spec("b", "semi-preemptible", null, null, null, List.of(Map.of("name", "w", "minMember", 2)), null));
+    UnaryOperator<PodFixture> worker = pod -> member(pod).label("kai.scheduler/subgroup-name", "w");
+
+    cluster(8, 2).when("the gang gets a subgroup", stage -> stage.update(group)).arrives(many("b", 2, worker)).after(SETTLE)
+        .arrives(worker.apply(in("b", "large", 6))).after(LONG).when("a pod of the core is deleted", stage -> stage.delete("b0"))
+        .after(SETTLE).arrives(in("a", "owner", 6)).after(Duration.ofMinutes(3)).then(evicted("large")).then(placed("owner", 1)).run();
+  }
+
+  @Test
+  void aRefusedBorrowerJoinsWhenTheQuotaRisesAndStaysWhenItFalls() {
+    withLargeBorrower(2).when("the quota rises", stage -> stage.update(queue("b", "", 7))).after(SETTLE)
+        .when("it falls", stage -> stage.update(queue("b", "", 2))).after(SETTLE)
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(SETTLE)
+        .arrives(in("a", "owner", 6)).after(LONG).then(evicted()).then(placed("owner", 0)).run();
   }
 
   @Test

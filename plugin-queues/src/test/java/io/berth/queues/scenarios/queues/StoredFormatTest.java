@@ -56,7 +56,7 @@ final class StoredFormatTest {
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
     "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs",
-    "nonPreemptingJobs", "grownPods"})
+    "nonPreemptingJobs", "grownPods", "gangCores"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -90,6 +90,7 @@ final class StoredFormatTest {
                 "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "s", "controller": true}]}}]}}],
           "lostJobs": [{"gang": "j", "pods": [{"metadata": {"name": "q", "namespace": "n", "uid": "q"}, "spec": {"nodeName": "n"}}],
             "devices": {"q": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}],
+          "gangCores": [{"pod": "u", "inCore": false}],
           "grownGangs": [{"gang": "g", "running": 3}],
           "grownPods": [{"oldUid": "r", "key": "n/g", "uid": "g", "milliCpus": 1, "bytes": 1}],
           "startErrors": [{"pod": "u", "since": "TIME"}],

@@ -1,0 +1,171 @@
+package io.berth.resize.queues;
+
+import io.berth.resize.queues.CoreSelection.Core;
+import io.berth.resize.queues.CoreSelection.Member;
+import io.berth.resize.queues.GangCores.Minimum;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last recorded core of one gang, and the rule for the next: a borrower joins by itself only if the core gets no larger than it was, or
+ * if all of its pods are equal. Any other borrower is refused, and needs a {@link Promotion}. {@link #choose} changes nothing, so a trial
+ * that removes pods and adds them again leaves no trace.
+ */
+final class CoreHistory {
+  /** The scheduler's stored decisions, by UID: whether a pod is in the core. They go before this history. */
+  private final Map<String, Boolean> stored;
+  private Map<String, Standing> standings = new HashMap<>();
+  private Map<String, Boolean> decisions = Map.of();
+  private QueueAmounts size = QueueAmounts.ZERO;
+  private QueueAmounts sizeWhenComplete = QueueAmounts.ZERO;
+  private Set<QueueAmounts> sizesOfPods = Set.of();
+
+  private enum Standing {
+    /** In the core, or pending for it. */
+    CORE,
+    /** In the core, although a reader without this history might refuse it. */
+    ADMITTED,
+    /** A borrower that the core has not needed yet. */
+    SPARE,
+    /** A borrower that the core has passed over. */
+    REFUSED;
+
+    boolean isCore() {
+      return this == CORE || this == ADMITTED;
+    }
+  }
+
+  /** The borrowers that would join a core if the quota covered its growth. */
+  record Promotion(List<Member> joining, QueueAmounts growth) {}
+
+  record Choice(Core core, Set<String> likelyBorrowers, @Nullable Promotion promotion) {}
+
+  CoreHistory(Map<String, Boolean> stored) {
+    this.stored = stored;
+  }
+
+  /** Returns the core of the present members. */
+  Choice choose(Minimum minimum, Collection<Member> members) {
+    var selection = new CoreSelection(minimum, members);
+    Set<String> likelyBorrowers = selection.likelyBorrowers();
+    Function<Member, Standing> standing = member -> standingOf(member, likelyBorrowers);
+    Core core = selection.select(member -> standing.apply(member) != Standing.REFUSED);
+    boolean takesSpares = core.members().values().stream().map(standing).anyMatch(Standing.SPARE::equals);
+    Predicate<Member> isCore = member -> standing.apply(member).isCore();
+    if (takesSpares ? hasGrown(core) && core.size().exceeds(selection.select(isCore).size()) : !core.isComplete()) {
+      core = selection.select(isCore, new FreedRoom(size.minus(CoreSelection.sizeOf(selection.running().filter(isCore))))::take);
+    }
+    return new Choice(core, likelyBorrowers, core.passedOver().isEmpty() ? null : promotionFor(core, selection, minimum, members));
+  }
+
+  private @Nullable Standing knownStandingOf(String uid) {
+    Boolean isInCore = stored.get(uid);
+    return isInCore == null ? standings.get(uid) : isInCore ? Standing.ADMITTED : Standing.REFUSED;
+  }
+
+  private Standing standingOf(Member member, Set<String> likelyBorrowers) {
+    Standing known = knownStandingOf(member.uid());
+    return known != null ? known : likelyBorrowers.contains(member.uid()) ? Standing.REFUSED : Standing.CORE;
+  }
+
+  private boolean hasGrown(Core core) {
+    return core.size().exceeds(size)
+        && Stream.concat(sizesOfPods.stream(), core.members().values().stream().map(Member::size)).distinct().count() > 1;
+  }
+
+  private @Nullable Promotion promotionFor(Core core, CoreSelection selection, Minimum minimum, Collection<Member> members) {
+    Predicate<Member> isInCore = member -> core.members().containsKey(member.uid());
+    if (core.passedOver().stream().anyMatch(uid -> knownStandingOf(uid) == null)) { // a sign alone keeps no pod out while quota is free
+      return promotionTo(selection.select(isInCore.or(member -> knownStandingOf(member.uid()) == null)), core);
+    }
+    // A borrower must take neither the place of a replacement, nor the quota of the members that the core would still lack.
+    if (core.isComplete() || members.stream().anyMatch(member -> !member.isRunning() && core.includes(member.pod(), minimum))) {
+      return null;
+    }
+    Core filled = selection.select(isInCore, member -> !stored.containsKey(member.uid()));
+    return filled.isComplete() ? promotionTo(filled, core) : null;
+  }
+
+  private static @Nullable Promotion promotionTo(Core next, Core present) {
+    List<Member> joining = next.members().values().stream().filter(member -> !present.members().containsKey(member.uid()))
+        .sorted(Comparator.comparing(member -> member.pod().key())).toList();
+    return joining.isEmpty() ? null : new Promotion(joining, next.size().minus(present.size()).atLeastZero());
+  }
+
+  boolean isEmpty() {
+    return standings.isEmpty();
+  }
+
+  void admit(Promotion promotion) {
+    promotion.joining.forEach(member -> standings.put(member.uid(), Standing.ADMITTED));
+  }
+
+  /** Returns the quota that the missing members of an incomplete core have used, and that their replacements will need. */
+  QueueAmounts missingFrom(Core core) {
+    return sizeWhenComplete.minus(core.size()).atLeastZero();
+  }
+
+  /** Makes a choice the basis of the next ones. Returns whether the {@link #decisions} have changed. */
+  boolean remember(Choice choice, Minimum minimum, Collection<Member> members) {
+    Map<String, Standing> next = new HashMap<>();
+    Map<String, Boolean> nextDecisions = new TreeMap<>();
+    for (Member member : members) {
+      Standing standing = standingAfter(choice, minimum, member);
+      next.put(member.uid(), standing);
+      if (standing == Standing.ADMITTED || standing == Standing.REFUSED) {
+        nextDecisions.put(member.uid(), standing.isCore());
+      }
+    }
+    standings = next;
+    size = choice.core.size();
+    sizeWhenComplete = choice.core.isComplete() ? size : sizeWhenComplete;
+    sizesOfPods = new HashSet<>(choice.core.members().values().stream().map(Member::size).toList());
+    boolean hasChanged = !decisions.equals(nextDecisions);
+    decisions = nextDecisions;
+    return hasChanged;
+  }
+
+  private Standing standingAfter(Choice choice, Minimum minimum, Member member) {
+    Standing before = knownStandingOf(member.uid());
+    if (before != null && member.pod().placed() && !member.isRunning() && !member.pod().isTerminating()) {
+      return before; // it is being bound, and the quota was checked only if it was in the core then
+    }
+    if (choice.core.includes(member.pod(), minimum)) {
+      boolean isDoubtful = before == Standing.ADMITTED || before == Standing.REFUSED || choice.likelyBorrowers.contains(member.uid());
+      return isDoubtful ? Standing.ADMITTED : Standing.CORE;
+    }
+    return before == Standing.REFUSED || choice.core.passedOver().contains(member.uid()) ? Standing.REFUSED : Standing.SPARE;
+  }
+
+  /** Returns the pods whose standing the present objects do not show, by UID, and whether each is in the core. */
+  Map<String, Boolean> decisions() {
+    return decisions;
+  }
+
+  /** The amounts that departed members have left to borrowers. */
+  private static final class FreedRoom {
+    private QueueAmounts rest;
+
+    FreedRoom(QueueAmounts amounts) {
+      rest = amounts.atLeastZero();
+    }
+
+    boolean take(Member member) {
+      if (member.size().exceeds(rest)) {
+        return false;
+      }
+      rest = rest.minus(member.size());
+      return true;
+    }
+  }
+}
