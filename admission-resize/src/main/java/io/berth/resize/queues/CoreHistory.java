@@ -6,29 +6,32 @@ import io.berth.resize.queues.GangCores.Minimum;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last recorded core of one gang, and the rule for the next: a borrower joins by itself only if the core gets no larger than it was, or
- * if all of its pods are equal. Any other borrower is refused, and needs a {@link Promotion}. {@link #choose} changes nothing, so a trial
- * that removes pods and adds them again leaves no trace.
+ * The last recorded core of one gang, and the rule for the next. A borrower joins by itself if the core's pods are all equal, if the core is
+ * then complete and no larger than it was, or if the borrower is no larger than the member whose place it takes. Any other borrower is
+ * refused, and needs a {@link Promotion}.
+ *
+ * <p>{@link #choose} changes nothing, so a trial that removes pods and adds them again leaves no trace.
  */
 final class CoreHistory {
   /** The scheduler's stored decisions, by UID: whether a pod is in the core. They go before this history. */
   private final Map<String, Boolean> stored;
   private Map<String, Standing> standings = new HashMap<>();
   private Map<String, Boolean> decisions = Map.of();
-  private QueueAmounts size = QueueAmounts.ZERO;
+  private List<Member> lastCore = List.of();
   private QueueAmounts sizeWhenComplete = QueueAmounts.ZERO;
-  private Set<QueueAmounts> sizesOfPods = Set.of();
 
   private enum Standing {
     /** In the core, or pending for it. */
@@ -62,8 +65,12 @@ final class CoreHistory {
     Core core = selection.select(member -> standing.apply(member) != Standing.REFUSED);
     boolean takesSpares = core.members().values().stream().map(standing).anyMatch(Standing.SPARE::equals);
     Predicate<Member> isCore = member -> standing.apply(member).isCore();
-    if (takesSpares ? hasGrown(core) && core.size().exceeds(selection.select(isCore).size()) : !core.isComplete()) {
-      core = selection.select(isCore, new FreedRoom(size.minus(CoreSelection.sizeOf(selection.running().filter(isCore))))::take);
+    boolean needsCheck = takesSpares
+        ? hasUnequalPods(core) && (!core.isComplete() || hasGrown(core, selection.select(isCore)))
+        : !core.isComplete();
+    if (needsCheck) {
+      Set<String> running = selection.running().map(Member::uid).collect(Collectors.toSet());
+      core = selection.select(isCore, new FreePlaces(minimum, lastCore.stream().filter(member -> !running.contains(member.uid())))::take);
     }
     return new Choice(core, likelyBorrowers, core.passedOver().isEmpty() ? null : promotionFor(core, selection, minimum, members));
   }
@@ -78,9 +85,13 @@ final class CoreHistory {
     return known != null ? known : likelyBorrowers.contains(member.uid()) ? Standing.REFUSED : Standing.CORE;
   }
 
-  private boolean hasGrown(Core core) {
-    return core.size().exceeds(size)
-        && Stream.concat(sizesOfPods.stream(), core.members().values().stream().map(Member::size)).distinct().count() > 1;
+  private boolean hasUnequalPods(Core core) {
+    return Stream.concat(lastCore.stream(), core.members().values().stream()).map(Member::size).distinct().count() > 1;
+  }
+
+  /** The core without borrowers counts too, since its own pods may have been resized. */
+  private boolean hasGrown(Core core, Core withoutBorrowers) {
+    return core.size().exceeds(CoreSelection.sizeOf(lastCore.stream())) && core.size().exceeds(withoutBorrowers.size());
   }
 
   private @Nullable Promotion promotionFor(Core core, CoreSelection selection, Minimum minimum, Collection<Member> members) {
@@ -127,9 +138,10 @@ final class CoreHistory {
       }
     }
     standings = next;
-    size = choice.core.size();
-    sizeWhenComplete = choice.core.isComplete() ? size : sizeWhenComplete;
-    sizesOfPods = new HashSet<>(choice.core.members().values().stream().map(Member::size).toList());
+    lastCore = members.stream().filter(member -> choice.core.members().containsKey(member.uid())).toList();
+    if (choice.core.isComplete()) {
+      sizeWhenComplete = choice.core.size();
+    }
     boolean hasChanged = !decisions.equals(nextDecisions);
     decisions = nextDecisions;
     return hasChanged;
@@ -152,20 +164,31 @@ final class CoreHistory {
     return decisions;
   }
 
-  /** The amounts that departed members have left to borrowers. */
-  private static final class FreedRoom {
-    private QueueAmounts rest;
+  /**
+   * The places that departed members have left. A borrower takes only one, and only in its own subgroup. If it could take the amounts of
+   * several, the other replacements would lack quota for good.
+   */
+  private static final class FreePlaces {
+    private final Minimum minimum;
+    /** The number of places of each size, by subgroup. */
+    private final Map<String, Map<QueueAmounts, Integer>> byLeaf = new HashMap<>();
 
-    FreedRoom(QueueAmounts amounts) {
-      rest = amounts.atLeastZero();
+    FreePlaces(Minimum minimum, Stream<Member> departed) {
+      this.minimum = minimum;
+      departed.sorted(Comparator.comparing(Member::pod, QueuePod.SMALLEST_FIRST))
+          .forEachOrdered(member -> placesFor(member).merge(member.size(), 1, Integer::sum));
     }
 
-    boolean take(Member member) {
-      if (member.size().exceeds(rest)) {
-        return false;
-      }
-      rest = rest.minus(member.size());
-      return true;
+    /** Takes the smallest place that the borrower fits, and returns whether there was one. */
+    boolean take(Member borrower) {
+      Map<QueueAmounts, Integer> places = placesFor(borrower);
+      Optional<QueueAmounts> place = places.keySet().stream().filter(size -> !borrower.size().exceeds(size)).findFirst();
+      place.ifPresent(size -> places.computeIfPresent(size, (_, count) -> count == 1 ? null : count - 1));
+      return place.isPresent();
+    }
+
+    private Map<QueueAmounts, Integer> placesFor(Member member) {
+      return byLeaf.computeIfAbsent(minimum.leafOf(member.pod()), _ -> new LinkedHashMap<>());
     }
   }
 }

@@ -142,6 +142,22 @@ final class GangCoresTest {
     assertThat(coreIn(accounting)).containsExactly("a", "medium");
   }
 
+  /** A scheduler sees both deletions before it settles the cores. */
+  @Test
+  void aBorrowerDoesNotTakeThePlacesOfTwoMembersThatLeaveTogether() {
+    QueueAccounting accounting = under(4);
+    accounting.cores.settleOnRequest(() -> {});
+    List.of(boundAt(1, member("a").cpu("2")), boundAt(1, member("b").cpu("2")), boundAt(2, member("large").cpu("3")))
+        .forEach(pod -> accounting.put(pod, RULE));
+    accounting.cores.settle((_, _) -> QueueUsage.ZERO);
+
+    List.of("default/a", "default/b").forEach(accounting::removePod);
+    accounting.cores.settle((_, _) -> QueueUsage.ZERO);
+
+    assertThat(coreIn(accounting)).isEmpty();
+    assertThat(new CapacityCheck(accounting).blockOf(QueuePod.of(member("c").cpu("2").obj(), RULE))).isNull();
+  }
+
   @Test
   void aBorrowerTakesNoQuotaFromTheCoreOfAnotherGangNorFromItsMissingMember() {
     QueueAccounting accounting = under(10, twoSmallAndALargeBorrower());
