@@ -31,6 +31,9 @@ final class QueueVictimRules {
   private static final PreemptionEligibility NOT_SAFE = new PreemptionEligibility.NotEligible(VictimRules.NOT_SAFE_TO_DISRUPT, NAME);
   /** The replacement of such a victim would preempt the reclaim's winner, again and again. */
   private static final PreemptionEligibility CRITICAL = new PreemptionEligibility.NotEligible("pods are system-critical", NAME);
+  /** The replacement of such a pod would be a part of the core, and would need quota. */
+  private static final PreemptionEligibility INCOMPLETE_CORE =
+      new PreemptionEligibility.NotEligible("pods belong to a gang whose core is incomplete", NAME);
   private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
   private static final PreemptionEligibility CHARGED_FOR_CLAIM =
       new PreemptionEligibility.NotEligible("pods share the pod's claim, which it could not afford alone under the GPU limit", NAME);
@@ -87,13 +90,14 @@ final class QueueVictimRules {
   List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod) {
     String group = queues.counted(pod) == null ? "" : queues.job(pod).membership().podGroup();
     KaiPodGroup object = group.isEmpty() ? null : podGroups.get(pod.namespace(), group);
-    return Stream.of(preemptibility(pod), object == null || object.isSafeToDisrupt() ? PreemptionEligibility.ELIGIBLE : NOT_SAFE)
+    PreemptionEligibility safety = object == null || object.isSafeToDisrupt() ? PreemptionEligibility.ELIGIBLE : NOT_SAFE;
+    return Stream.of(preemptibility(pod), safety, lacksRefusedPods(pod) ? INCOMPLETE_CORE : PreemptionEligibility.ELIGIBLE)
         .filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast).toList();
   }
 
   @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    VictimGroup aroundCore = counted == null ? null : groupAroundCore(pod, counted);
+    VictimGroup aroundCore = counted != null && lacksRefusedPods(pod) ? groupAroundCore(pod, counted) : null;
     if (aroundCore != null) {
       return aroundCore;
     }
@@ -109,12 +113,9 @@ final class QueueVictimRules {
 
   /**
    * Returns a gang whose incomplete core is its minimum, or {@code null} if no pod of the core runs. Its borrowers could otherwise leave only
-   * with the core, which is protected, and would keep another queue's quota for good.
+   * with the core, which is protected, and would keep another queue's quota for good. A gang that restarts whole cannot spare them.
    */
   private @Nullable VictimGroup groupAroundCore(PodInfo pod, QueuePod counted) {
-    if (!AccountingAccess.get().lacksRefusedPods(accounting, counted)) {
-      return null;
-    }
     if (handle.podGroups().of(pod) instanceof IndexedGroup gang) {
       return gang.restartsWhole() ? null : groupAroundCore(gang.nameOf(gang.root()), gang.placed());
     }
@@ -127,6 +128,11 @@ final class QueueVictimRules {
         .sorted(Comparator.comparing(this::isPreemptible)).toList();
     int core = (int) members.stream().filter(member -> !isPreemptible(member)).count();
     return core == 0 ? null : new VictimGroup(name, members, core, core);
+  }
+
+  private boolean lacksRefusedPods(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return counted != null && AccountingAccess.get().lacksRefusedPods(accounting, counted);
   }
 
   private boolean isPreemptible(PodInfo pod) {

@@ -7,10 +7,16 @@ import static io.berth.queues.scenarios.queues.SharedCluster.many;
 import static io.berth.queues.scenarios.queues.SharedCluster.placed;
 import static io.berth.queues.scenarios.queues.SharedCluster.queue;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.scenario.Scenario;
+import io.berth.scheduler.Scheduler;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +99,18 @@ final class SemiPreemptibleScenarioTest {
     }
     story.arrives(in("a", "owner", 6)).after(Duration.ofMinutes(3)).then(evicted("large")).then(placed("owner", 1))
         .then(placed("b", replaced ? 2 : 1)).run();
+  }
+
+  @Test
+  void noPlanMovesARefusedBorrower() {
+    withLargeBorrower(2).then(stage -> {
+      Scheduler scheduler = requireNonNull(stage.world().scheduler());
+      NodeInfo node = scheduler.updateSnapshot().nodes().getFirst();
+      PodInfo large = node.pods().stream().filter(pod -> pod.name().equals("large")).findFirst().orElseThrow();
+
+      assertThat(scheduler.room().refusalsToMove(large, node)).extracting(PreemptionEligibility.NotEligible::reason)
+          .containsExactly("pods belong to a gang whose core is incomplete");
+    }).run();
   }
 
   @Test
