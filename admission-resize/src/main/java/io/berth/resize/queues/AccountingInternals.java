@@ -54,6 +54,11 @@ final class AccountingInternals implements AccountingAccess {
   }
 
   @Override
+  public void followCores(QueueAccounting follower, QueueAccounting ofScheduler) {
+    ofScheduler.cores.onNewDecision(() -> follower.cores.restore(ofScheduler.cores.decisions()));
+  }
+
+  @Override
   public boolean lacksRefusedPods(QueueAccounting accounting, QueuePod pod) {
     GangCores.Minimum core = accounting.job(pod).core();
     return core != null && accounting.cores.lacksRefusedPods(core);

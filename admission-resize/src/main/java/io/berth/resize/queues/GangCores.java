@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ final class GangCores implements CoreDecisions {
   private final Set<Minimum> promotable = new HashSet<>();
   /** Set if a scheduler settles the cores. */
   private @Nullable Runnable onDue;
-  private Runnable onNewDecision = () -> {};
+  private final List<Runnable> onNewDecision = new ArrayList<>();
 
   /**
    * A gang and the size of its core.
@@ -211,7 +212,7 @@ final class GangCores implements CoreDecisions {
   private void remember(Minimum minimum) {
     Gang gang = requireNonNull(gangs.get(minimum));
     if (gang.history.remember(gang.choice, minimum, gang.members.values())) {
-      onNewDecision.run();
+      onNewDecision.forEach(Runnable::run);
     }
     if (onDue != null) { // the scheduler's own history has taken over
       gang.members.values().forEach(member -> stored.remove(member.uid()));
@@ -278,7 +279,7 @@ final class GangCores implements CoreDecisions {
   }
 
   void onNewDecision(Runnable callback) {
-    onNewDecision = callback;
+    onNewDecision.add(callback);
   }
 
   /** Returns the {@linkplain CoreHistory#decisions decisions} of all gangs, sorted by UID. */
@@ -293,9 +294,11 @@ final class GangCores implements CoreDecisions {
     if (stored.equals(decisions)) {
       return;
     }
+    Predicate<Member> isAffected = member -> !Objects.equals(stored.get(member.uid()), decisions.get(member.uid()));
+    gangs.entrySet().stream().filter(gang -> gang.getValue().members.values().stream().anyMatch(isAffected)).map(Map.Entry::getKey)
+        .sorted(Comparator.comparing(Minimum::gang)).forEachOrdered(changed::add);
     stored.clear();
     stored.putAll(decisions);
-    gangs.keySet().stream().sorted(Comparator.comparing(Minimum::gang)).forEachOrdered(changed::add);
     recharge.accept(update());
     afterChange();
   }

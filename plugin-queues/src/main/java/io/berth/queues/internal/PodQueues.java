@@ -1,12 +1,15 @@
 package io.berth.queues.internal;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.services.internal.room.RoomEvents;
 import java.util.Optional;
 
-/** A view of the queues that {@link QueueCapacity} charges pods to, for {@code berth run}. For the scheduler's thread. */
+/** A view of the queues that {@link QueueCapacity} charges pods to, for other modules. For the scheduler's thread. */
 public final class PodQueues {
   private final SchedulerQueues queues;
 
@@ -17,6 +20,11 @@ public final class PodQueues {
   /** Returns the view of the handle's scheduler. Call it from a plugin's factory, in a profile that enables {@link QueueCapacity}. */
   public static PodQueues of(Handle handle) {
     return new PodQueues(SchedulerQueues.of(handle));
+  }
+
+  /** Returns the accounting of the scheduler with this room service. One of its profiles must enable {@link QueueCapacity}. */
+  public static QueueAccounting accountingOf(RoomService room) {
+    return SchedulerQueues.of(((RoomEvents) room).handle()).accounting();
   }
 
   /** Returns the name of the queue that the pod, its PodGroup or its owner names, whether that queue exists or not. */

@@ -39,6 +39,9 @@ public interface AccountingAccess {
 
   CoreDecisions cores(QueueAccounting accounting);
 
+  /** Has an accounting follow a scheduler's decisions on cores, as the webhook follows the stored ones. Both must be on one thread. */
+  void followCores(QueueAccounting follower, QueueAccounting ofScheduler);
+
   /** Returns whether the pod's gang has an incomplete core, and running borrowers that were not allowed to join it. */
   boolean lacksRefusedPods(QueueAccounting accounting, QueuePod pod);
 

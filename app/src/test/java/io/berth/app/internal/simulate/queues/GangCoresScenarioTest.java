@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** A semi-preemptible gang of queue {@code lab} with a core of two small pods, and a later pod that borrows six GPUs. */
 @Tag("gangs")
@@ -67,5 +68,7 @@ final class GangCoresScenarioTest {
     GpuOutcome outcome = GpuOutcome.of(story.apply("20m", server.podAnnotated("version: two")), "30m", folder);
 
     assertThat(outcome.starts("server")).containsExactly(2, 20);
+    assertThat(outcome.report().path("queues").findValues("allocatedNonPreemptible").stream().map(JsonNode::asString))
+        .as("the report has the GPUs of the server and of the small pod").contains("5").doesNotContain("11");
   }
 }

@@ -2,6 +2,9 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.queues.internal.PodQueues;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.Scheduler;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.resize.ResizeSimulation;
 import io.berth.whatif.internal.timeline.Recorder;
@@ -15,6 +18,13 @@ record SimulatedTenants(ResizeSimulation resizes, List<Profile> profiles, Suppli
   @Override
   public Profile adapt(Profile profile) {
     return resizes.shares().watched(profile);
+  }
+
+  @Override
+  public void schedulerBuilt(Scheduler scheduler) {
+    if (profiles.stream().anyMatch(profile -> profile.toBuilder().isEnabled(QueueCapacity.NAME))) {
+      resizes.followCoresOf(PodQueues.accountingOf(scheduler.room()));
+    }
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.berth.resize.queues.OwnerWatches;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.report.TextTable;
@@ -87,6 +88,11 @@ public final class ResizeSimulation {
   /** Returns the observer of fair share. */
   public SimulatedShares shares() {
     return shares;
+  }
+
+  /** Has the queues follow a scheduler's decisions on the cores of gangs, since only it knows the quota that is held for replacements. */
+  public void followCoresOf(QueueAccounting ofScheduler) {
+    AccountingAccess.get().followCores(queues.accounting(), ofScheduler);
   }
 
   /** Starts to count queues as the profiles do, if queues are among the {@link #kinds}. */
