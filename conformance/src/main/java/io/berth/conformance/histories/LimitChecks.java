@@ -84,7 +84,7 @@ final class LimitChecks implements WorldObserver {
     ResizeDecision decision = new ResizeAdmission(accounting, requests, ResizePolicy.defaults()).review(old, resized);
     evictions.count(decision.allowed() ? "resizes admitted" : "resizes refused");
 
-    var queues = new NaiveQueues(Seen.in(world), List.of(), reader);
+    var queues = new NaiveQueues(Seen.in(world), List.of(), reader, () -> accounting);
     Pod feasible = resized.edit().editStatus().withConditions(List.of()).endStatus().build();
     queues.remove(Set.of(old.getMetadata().getUid()));
     String excess = reader.takes(feasible, "cpu") > reader.takes(old, "cpu") ? queues.excess(feasible, "cpu") : null;

@@ -9,6 +9,8 @@ import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -22,10 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of queues, evaluated from scratch without the plugin's code. */
+/** The rules of queues, evaluated from scratch. Only {@link #isPassedOver} asks the plugin's code. */
 final class NaiveQueues {
   private final Map<String, KaiQueue.Spec> queues = new HashMap<>();
   private final Map<String, String> poolLabels = new HashMap<>();
@@ -35,11 +38,18 @@ final class NaiveQueues {
   private final List<Pod> bound;
   private final QueueReader reader;
   private final NaiveGpus gpus;
+  /** The accounting whose decisions are judged. Only {@link #isPassedOver} reads it. */
+  private final Supplier<@Nullable QueueAccounting> judged;
   /** The pods of lost nodes that are not counted here, but that the scheduler may still count. */
   private final List<Pod> doubtful;
 
   NaiveQueues(Seen seen, List<PodInfo> reserved, QueueReader reader) {
+    this(seen, reserved, reader, reader::schedulersAccounting);
+  }
+
+  NaiveQueues(Seen seen, List<PodInfo> reserved, QueueReader reader, Supplier<@Nullable QueueAccounting> judged) {
     this.reader = reader;
+    this.judged = judged;
     this.gpus = new NaiveGpus(seen);
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue.getSpec()));
     seen.all(KaiQueue.KIND).stream().filter(queue -> reader.hasNodePools() && queue.getMetadata().getLabels().containsKey(NodeSpec.DISK))
@@ -237,6 +247,10 @@ final class NaiveQueues {
         .allMatch(resource -> isWithinQuota(queue, resource));
   }
 
+  boolean exceedsQuota(long amount, String queue, String resource) {
+    return exceeds(amount, requireNonNull(queues.get(queue)).share(resource).quota(), resource);
+  }
+
   long used(String queue, String resource, boolean protectedOnly) {
     return takes(in(queue, protectedOnly), resource);
   }
@@ -296,11 +310,35 @@ final class NaiveQueues {
 
   /** Returns whether the pod is among the first bound pods of its group, or the group still lacks some. */
   private boolean isInMinimum(Pod pod) {
-    List<String> first = bound.stream().filter(other -> !other.isMarkedForDeletion() && job(other).equals(job(pod)))
-        .sorted(Comparator.comparing((Pod other) -> PodConditions.boundAt(other).orElse(Instant.MIN))
-            .thenComparingLong(other -> reader.takes(other, "gpu")).thenComparingLong(other -> reader.takes(other, "cpu"))
-            .thenComparingLong(other -> reader.takes(other, "memory")).thenComparing(other -> other.getMetadata().getName()))
-        .limit(minMember(pod)).map(other -> other.getMetadata().getUid()).toList();
-    return !pod.isMarkedForDeletion() && (first.size() < minMember(pod) || first.contains(pod.getMetadata().getUid()));
+    List<Pod> members = bound.stream().filter(other -> job(other).equals(job(pod))).toList();
+    boolean isUnequal = reader.hasHadUnequalPods(job(pod), members.stream().map(this::sizeOf).toList());
+    List<String> passedOver =
+        members.stream().filter(other -> isUnequal && isPassedOver(other)).map(other -> other.getMetadata().getUid()).toList();
+    List<String> first =
+        members.stream().filter(other -> !other.isMarkedForDeletion() && !passedOver.contains(other.getMetadata().getUid()))
+            .sorted(Comparator.comparing((Pod other) -> PodConditions.boundAt(other).orElse(Instant.MIN))
+                .thenComparingLong(other -> reader.takes(other, "gpu")).thenComparingLong(other -> reader.takes(other, "cpu"))
+                .thenComparingLong(other -> reader.takes(other, "memory")).thenComparing(other -> other.getMetadata().getName()))
+            .limit(minMember(pod)).map(other -> other.getMetadata().getUid()).toList();
+    return !pod.isMarkedForDeletion() && !passedOver.contains(pod.getMetadata().getUid())
+        && (first.size() < minMember(pod) || first.contains(pod.getMetadata().getUid()));
+  }
+
+  /**
+   * Returns whether the judged accounting keeps a bound pod out of its core. Among unequal pods that depends on what it has seen, so it may
+   * pass a pod over. The core must still be the first of the other pods, and {@link CoreChecks} judges the pods that it lets in.
+   */
+  private boolean isPassedOver(Pod pod) {
+    QueueAccounting accounting = judged.get();
+    if (accounting == null) {
+      return false;
+    }
+    QueuePod counted = accounting.pod(ObjectRef.of(ResourceKind.PODS, pod).key());
+    return counted != null && counted.uid().equals(pod.getMetadata().getUid()) && counted.placed()
+        && accounting.membership(counted).preemptible();
+  }
+
+  List<Long> sizeOf(Pod pod) {
+    return NaiveShares.RESOURCES.stream().map(resource -> takes(pod, resource)).toList();
   }
 }

@@ -1,10 +1,12 @@
 package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.queues.internal.PodQueues;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.KnownCluster;
+import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a pod's amounts and its labels about queues without the plugin's code. Histories never change these labels. */
 final class QueueReader {
@@ -41,6 +44,7 @@ final class QueueReader {
   private final Map<String, Map<String, String>> labelsByUid = new HashMap<>();
 
   private final Set<String> everLost = new HashSet<>();
+  private final Map<String, Set<List<Long>>> sizesByJob = new HashMap<>();
 
   /** Creates a reader for amounts and labels, which depend neither on the policy nor on node pools. */
   QueueReader(World world, NaiveFit fit) {
@@ -101,6 +105,20 @@ final class QueueReader {
   /** Returns the priority of the pod's job. A system-critical pod keeps its own. */
   int priority(Pod pod) {
     return PodStates.isSystemCritical(pod) ? PodStates.priority(pod) : jobClass(pod).orElse(PodStates.priority(pod));
+  }
+
+  /** Records the sizes of a job's bound pods, and returns whether it has had several sizes. */
+  boolean hasHadUnequalPods(String job, List<List<Long>> sizes) {
+    Set<List<Long>> all = sizesByJob.computeIfAbsent(job, _ -> new HashSet<>());
+    all.addAll(sizes);
+    return all.size() > 1;
+  }
+
+  /** Returns the accounting of the running scheduler, if that has queues. */
+  @Nullable QueueAccounting schedulersAccounting() {
+    Scheduler scheduler = world.scheduler();
+    boolean hasQueues = world.profiles().stream().anyMatch(profile -> profile.toBuilder().isEnabled(QueueCapacity.NAME));
+    return scheduler == null || !hasQueues ? null : PodQueues.accountingOf(scheduler.room());
   }
 
   void nodeLost(String node) {

@@ -49,6 +49,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private final NaiveFit fit = new NaiveFit(List.of());
   private @Nullable QueueReader reader;
   private @Nullable LimitChecks limits;
+  private @Nullable CoreChecks cores;
   private @Nullable World world;
   private final Map<String, Long> counts = new HashMap<>();
   private final Map<String, Instant> boundAt = new HashMap<>();
@@ -144,6 +145,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void before(Action action) {
     requireNonNull(reclaims).before(action);
     requireNonNull(limits).before(action);
+    requireNonNull(cores).check();
     if (action instanceof Action.SetNode set) { // the new version has no taint
       nodeReturned(set.node().name());
     } else if (action instanceof Action.ReplaceNode replace) {
@@ -199,6 +201,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     reader = new QueueReader(begun, fit, savesWork, nodePools);
     limits = new LimitChecks(begun, reader, EvictionChecks.among(others));
     WorldAccess.get().observe(begun, limits);
+    cores = new CoreChecks(begun, reader, counts);
     reclaims = new ReclaimChecks(begun, fit, reader, others, counts);
     if (fairShare) {
       WorldAccess.get().observe(begun, reclaims);
@@ -413,6 +416,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   /** A second after a change, the status is written, and the held pods that did not fit together with others are woken. */
   @Override
   public void atRest(World here) {
+    requireNonNull(cores).check();
     if (!requireNonNull(reclaims).isQuiet()) {
       return;
     }
