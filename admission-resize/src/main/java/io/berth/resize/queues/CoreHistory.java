@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last recorded core of one gang, and the rule for the next. A borrower joins by itself if the core's pods are all equal, if the core is
- * then complete and no larger than it was, or if the borrower is no larger than the member whose place it takes. Any other borrower is
+ * The last recorded core of one gang, and the rule for the next. A borrower joins by itself if the core's pods are all equal, if the core
+ * is then complete and no larger than it was, or if the borrower is no larger than the member whose place it takes. Any other borrower is
  * refused, and needs a {@link Promotion}.
  *
  * <p>{@link #choose} changes nothing, so a trial that removes pods and adds them again leaves no trace.

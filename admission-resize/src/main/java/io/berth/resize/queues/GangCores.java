@@ -27,15 +27,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The non-preemptible pods of the semi-preemptible gangs whose status names none. The core is the gang's {@linkplain CoreSelection minimum}.
- * While the gang lacks it, each pending member may become a part of it, and so needs quota.
+ * The non-preemptible pods of the semi-preemptible gangs whose status names none. The core is the gang's {@linkplain CoreSelection
+ * minimum}. While the gang lacks it, each pending member may become a part of it, and so needs quota.
  *
  * <p>For example, a gang of four needs two pods. All four are non-preemptible until two are bound. The other two may then borrow. If one of
- * the first two ends, the oldest borrower takes its place at once, unless it {@linkplain CoreHistory makes the core larger}. It then stays a
- * borrower until the quota covers it. No quota ever takes a pod out of a core.
+ * the first two ends, the oldest borrower takes its place at once, unless it {@linkplain CoreHistory makes the core larger}. It then stays
+ * a borrower until the quota covers it. No quota ever takes a pod out of a core.
  *
- * <p>A scheduler {@linkplain #settle settles} the cores between its trials, and stores its decisions. Any other accounting settles them with
- * each change, and follows the stored decisions that it is given.
+ * <p>A scheduler {@linkplain #settle settles} the cores between its trials, and stores its decisions. Any other accounting settles them
+ * with each change, and follows the stored decisions that it is given.
  */
 final class GangCores implements CoreDecisions {
   private static final String SUBGROUP = "kai.scheduler/subgroup-name";

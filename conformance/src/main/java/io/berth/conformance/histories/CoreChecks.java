@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no borrower that joins the core of a semi-preemptible gang takes a queue's non-preemptible usage beyond its quota. It compares
- * two successive views of one scheduler, with the same queues and PodGroups. A binding or resize between them exempts its queues.
+ * Checks that no borrower that joins the core of a semi-preemptible gang takes a queue's non-preemptible usage beyond its quota. It
+ * compares two successive views of one scheduler, with the same queues and PodGroups. A binding or resize between them exempts its queues.
  */
 final class CoreChecks {
   private final World world;

@@ -112,8 +112,8 @@ final class QueueVictimRules {
   }
 
   /**
-   * Returns a gang whose incomplete core is its minimum, or {@code null} if no pod of the core runs. Its borrowers could otherwise leave only
-   * with the core, which is protected, and would keep another queue's quota for good. A gang that restarts whole cannot spare them.
+   * Returns a gang whose incomplete core is its minimum, or {@code null} if no pod of the core runs. Its borrowers could otherwise leave
+   * only with the core, which is protected, and would keep another queue's quota for good. A gang that restarts whole cannot spare them.
    */
   private @Nullable VictimGroup groupAroundCore(PodInfo pod, QueuePod counted) {
     if (handle.podGroups().of(pod) instanceof IndexedGroup gang) {
