@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no borrower that joins the core of a semi-preemptible gang takes a queue's non-preemptible usage beyond its quota. It
- * compares two successive views of one scheduler, with the same queues and PodGroups. A binding or resize between them exempts its queues.
+ * compares two successive views of one scheduler, with the same queues and PodGroups, whose minimums may differ. A binding or resize
+ * between them exempts its queues.
  */
 final class CoreChecks {
   private final World world;
@@ -36,6 +37,13 @@ final class CoreChecks {
   private record View(Scheduler scheduler, Map<String, Object> specs, Map<String, Member> members, Map<Use, Long> usage) {}
 
   private record Use(String queue, String resource) {}
+
+  /** The fields of a PodGroup that can protect its pods without a check of the quota. */
+  private record GroupTerms(@Nullable String queue, @Nullable String preemptibility, KaiPodGroup.@Nullable Status status) {
+    static GroupTerms of(KaiPodGroup group) {
+      return new GroupTerms(group.getSpec().queue(), group.getSpec().preemptibility(), group.getStatus());
+    }
+  }
 
   CoreChecks(World world, QueueReader reader, Map<String, Long> counts) {
     this.world = world;
@@ -65,7 +73,7 @@ final class CoreChecks {
   private static View viewOf(Scheduler scheduler, KnownCluster known, NaiveQueues queues, List<Pod> bound) {
     var view = new View(scheduler, new HashMap<>(), new HashMap<>(), new HashMap<>());
     known.all(KaiQueue.KIND).forEach(queue -> view.specs.put(uid(queue), queue.getSpec()));
-    known.all(KaiPodGroup.KIND).forEach(group -> view.specs.put(uid(group), group.getMetadata().getResourceVersion()));
+    known.all(KaiPodGroup.KIND).forEach(group -> view.specs.put(uid(group), GroupTerms.of(group)));
     for (Pod pod : bound) {
       var member = new Member(queues.sizeOf(pod), queues.isProtected(pod));
       view.members.put(uid(pod), member);

@@ -312,8 +312,9 @@ final class NaiveQueues {
   private boolean isInMinimum(Pod pod) {
     List<Pod> members = bound.stream().filter(other -> job(other).equals(job(pod))).toList();
     boolean isUnequal = reader.hasHadUnequalPods(job(pod), members.stream().map(this::sizeOf).toList());
+    boolean mayPassOver = isUnequal || reader.hasRaisedMinimum(pod.getMetadata().getNamespace() + "/" + groupName(pod));
     List<String> passedOver =
-        members.stream().filter(other -> isUnequal && isPassedOver(other)).map(other -> other.getMetadata().getUid()).toList();
+        members.stream().filter(other -> mayPassOver && isPassedOver(other)).map(other -> other.getMetadata().getUid()).toList();
     List<String> first =
         members.stream().filter(other -> !other.isMarkedForDeletion() && !passedOver.contains(other.getMetadata().getUid()))
             .sorted(Comparator.comparing((Pod other) -> PodConditions.boundAt(other).orElse(Instant.MIN))
@@ -325,8 +326,9 @@ final class NaiveQueues {
   }
 
   /**
-   * Returns whether the judged accounting keeps a bound pod out of its core. Among unequal pods that depends on what it has seen, so it may
-   * pass a pod over. The core must still be the first of the other pods, and {@link CoreChecks} judges the pods that it lets in.
+   * Returns whether the judged accounting keeps a bound pod out of its core. Among unequal pods, or after a raised minimum, that depends on
+   * what it has seen, so it may pass a pod over. The core must still be the first of the other pods, and {@link CoreChecks} judges the pods
+   * that it lets in.
    */
   private boolean isPassedOver(Pod pod) {
     QueueAccounting accounting = judged.get();

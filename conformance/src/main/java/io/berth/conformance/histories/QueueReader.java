@@ -45,6 +45,8 @@ final class QueueReader {
 
   private final Set<String> everLost = new HashSet<>();
   private final Map<String, Set<List<Long>>> sizesByJob = new HashMap<>();
+  private final Map<String, Integer> minimumByGroup = new HashMap<>();
+  private final Set<String> raisedGroups = new HashSet<>();
 
   /** Creates a reader for amounts and labels, which depend neither on the policy nor on node pools. */
   QueueReader(World world, NaiveFit fit) {
@@ -112,6 +114,18 @@ final class QueueReader {
     Set<List<Long>> all = sizesByJob.computeIfAbsent(job, _ -> new HashSet<>());
     all.addAll(sizes);
     return all.size() > 1;
+  }
+
+  /** Records the minimum of the PodGroup with this {@code namespace/name}. */
+  void minimumSet(String group, int minimum) {
+    Integer before = minimumByGroup.put(group, minimum);
+    if (before != null && before < minimum) {
+      raisedGroups.add(group);
+    }
+  }
+
+  boolean hasRaisedMinimum(String group) {
+    return raisedGroups.contains(group);
   }
 
   /** Returns the accounting of the running scheduler, if that has queues. */

@@ -146,6 +146,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     requireNonNull(reclaims).before(action);
     requireNonNull(limits).before(action);
     requireNonNull(cores).check();
+    if (action instanceof QueuesTheme.SetGroup group) {
+      requireNonNull(reader).minimumSet(group.namespace() + "/" + group.name(), group.minMember());
+    }
     if (action instanceof Action.SetNode set) { // the new version has no taint
       nodeReturned(set.node().name());
     } else if (action instanceof Action.ReplaceNode replace) {
