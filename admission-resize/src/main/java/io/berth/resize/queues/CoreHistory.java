@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last recorded core of one gang, and the rule for the next. A borrower joins by itself if the core's pods are all equal, if the core
  * is then complete and no larger than it was, or if the borrower is no larger than the member whose place it takes. Any other borrower is
- * refused, and needs a {@link Promotion}.
+ * refused, and needs a {@link Promotion}. After an edit of the minimum, equal pods have no such privilege until the core is complete again,
+ * since no quota was checked for the new places.
  *
  * <p>{@link #choose} changes nothing, so a trial that removes pods and adds them again leaves no trace.
  */
@@ -32,6 +33,8 @@ final class CoreHistory {
   private Map<String, Boolean> decisions = Map.of();
   private List<Member> lastCore = List.of();
   private QueueAmounts sizeWhenComplete = QueueAmounts.ZERO;
+  private @Nullable Minimum lastMinimum;
+  private boolean isIncompleteSinceEdit;
 
   private enum Standing {
     /** In the core, or pending for it. */
@@ -66,7 +69,7 @@ final class CoreHistory {
     boolean takesSpares = core.members().values().stream().map(standing).anyMatch(Standing.SPARE::equals);
     Predicate<Member> isCore = member -> standing.apply(member).isCore();
     boolean needsCheck = takesSpares
-        ? hasUnequalPods(core) && (!core.isComplete() || hasGrown(core, selection.select(isCore)))
+        ? (isEdited(minimum) || hasUnequalPods(core)) && (!core.isComplete() || hasGrown(core, selection.select(isCore)))
         : !core.isComplete();
     if (needsCheck) {
       Set<String> running = selection.running().map(Member::uid).collect(Collectors.toSet());
@@ -85,6 +88,11 @@ final class CoreHistory {
     return known != null ? known : likelyBorrowers.contains(member.uid()) ? Standing.REFUSED : Standing.CORE;
   }
 
+  /** Returns whether the minimum has changed since the core was last complete. */
+  private boolean isEdited(Minimum minimum) {
+    return isIncompleteSinceEdit || (lastMinimum != null && !lastMinimum.equals(minimum));
+  }
+
   private boolean hasUnequalPods(Core core) {
     return Stream.concat(lastCore.stream(), core.members().values().stream()).map(Member::size).distinct().count() > 1;
   }
@@ -96,8 +104,11 @@ final class CoreHistory {
 
   private @Nullable Promotion promotionFor(Core core, CoreSelection selection, Minimum minimum, Collection<Member> members) {
     Predicate<Member> isInCore = member -> core.members().containsKey(member.uid());
-    if (core.passedOver().stream().anyMatch(uid -> knownStandingOf(uid) == null)) { // a sign alone keeps no pod out while quota is free
-      return promotionTo(selection.select(isInCore.or(member -> knownStandingOf(member.uid()) == null)), core);
+    // While quota is free, neither a sign alone nor a raised minimum keeps a pod out.
+    boolean isEdited = isEdited(minimum);
+    Predicate<String> isUndecided = uid -> knownStandingOf(uid) == null || (isEdited && knownStandingOf(uid) == Standing.SPARE);
+    if (core.passedOver().stream().anyMatch(isUndecided)) {
+      return promotionTo(selection.select(isInCore.or(member -> isUndecided.test(member.uid()))), core);
     }
     // A borrower must take neither the place of a replacement, nor the quota of the members that the core would still lack.
     if (core.isComplete() || members.stream().anyMatch(member -> !member.isRunning() && core.includes(member.pod(), minimum))) {
@@ -130,8 +141,9 @@ final class CoreHistory {
   boolean remember(Choice choice, Minimum minimum, Collection<Member> members) {
     Map<String, Standing> next = new HashMap<>();
     Map<String, Boolean> nextDecisions = new TreeMap<>();
+    Set<QueueAmounts> sizesInCore = choice.core.members().values().stream().map(Member::size).collect(Collectors.toSet());
     for (Member member : members) {
-      Standing standing = standingAfter(choice, minimum, member);
+      Standing standing = standingAfter(choice, minimum, member, sizesInCore);
       next.put(member.uid(), standing);
       if (standing == Standing.ADMITTED || standing == Standing.REFUSED) {
         nextDecisions.put(member.uid(), standing.isCore());
@@ -142,12 +154,14 @@ final class CoreHistory {
     if (choice.core.isComplete()) {
       sizeWhenComplete = choice.core.size();
     }
+    isIncompleteSinceEdit = isEdited(minimum) && !choice.core.isComplete();
+    lastMinimum = minimum;
     boolean hasChanged = !decisions.equals(nextDecisions);
     decisions = nextDecisions;
     return hasChanged;
   }
 
-  private Standing standingAfter(Choice choice, Minimum minimum, Member member) {
+  private Standing standingAfter(Choice choice, Minimum minimum, Member member, Set<QueueAmounts> sizesInCore) {
     Standing before = knownStandingOf(member.uid());
     if (before != null && member.pod().placed() && !member.isRunning() && !member.pod().isTerminating()) {
       return before; // it is being bound, and the quota was checked only if it was in the core then
@@ -156,7 +170,9 @@ final class CoreHistory {
       boolean isDoubtful = before == Standing.ADMITTED || before == Standing.REFUSED || choice.likelyBorrowers.contains(member.uid());
       return isDoubtful ? Standing.ADMITTED : Standing.CORE;
     }
-    return before == Standing.REFUSED || choice.core.passedOver().contains(member.uid()) ? Standing.REFUSED : Standing.SPARE;
+    // A pod that would fit any place of a complete core is in line again, or a younger borrower would go first.
+    boolean staysRefused = before == Standing.REFUSED && !(choice.core.isComplete() && sizesInCore.equals(Set.of(member.size())));
+    return staysRefused || choice.core.passedOver().contains(member.uid()) ? Standing.REFUSED : Standing.SPARE;
   }
 
   /** Returns the pods whose standing the present objects do not show, by UID, and whether each is in the core. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a gang of four needs two pods. All four are non-preemptible until two are bound. The other two may then borrow. If one of
  * the first two ends, the oldest borrower takes its place at once, unless it {@linkplain CoreHistory makes the core larger}. It then stays
- * a borrower until the quota covers it. No quota ever takes a pod out of a core.
+ * a borrower until the quota covers it, as it does if the minimum is raised. No quota ever takes a pod out of a core.
  *
  * <p>A scheduler {@linkplain #settle settles} the cores between its trials, and stores its decisions. Any other accounting settles them
  * with each change, and follows the stored decisions that it is given.
@@ -178,6 +178,13 @@ final class GangCores implements CoreDecisions {
     }
   }
 
+  /** Is called before each member moves to another minimum. The first call records the core, while it still has all of its members. */
+  void beforeMoveFrom(Minimum minimum) {
+    if (onDue == null && unremembered.remove(minimum)) {
+      addToHistory(requireNonNull(gangs.get(minimum)), minimum);
+    }
+  }
+
   /** Is called when the accounting is consistent again after a change. */
   void afterChange() {
     if (onDue == null) {
@@ -211,9 +218,7 @@ final class GangCores implements CoreDecisions {
 
   private void remember(Minimum minimum) {
     Gang gang = requireNonNull(gangs.get(minimum));
-    if (gang.history.remember(gang.choice, minimum, gang.members.values())) {
-      onNewDecision.forEach(Runnable::run);
-    }
+    addToHistory(gang, minimum);
     if (onDue != null) { // the scheduler's own history has taken over
       gang.members.values().forEach(member -> stored.remove(member.uid()));
     }
@@ -222,6 +227,12 @@ final class GangCores implements CoreDecisions {
       recharge.accept(update());
     }
     unremembered.remove(minimum);
+  }
+
+  private void addToHistory(Gang gang, Minimum minimum) {
+    if (gang.history.remember(gang.choice, minimum, gang.members.values())) {
+      onNewDecision.forEach(Runnable::run);
+    }
   }
 
   private void forgetEmptyGangs() {

@@ -737,6 +737,9 @@ public final class QueueAccounting {
     GangCores.Minimum old = before == null ? null : before.job().core();
     GangCores.Minimum now = after == null ? null : after.job().core();
     if (old != null && !old.equals(now)) {
+      if (now != null) {
+        cores.beforeMoveFrom(old);
+      }
       cores.remove(key, old);
     }
     if (after != null && now != null) {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The core of a semi-preemptible gang whose status names none. */
@@ -184,6 +185,71 @@ final class GangCoresTest {
     assertThat(coreIn(accounting)).containsExactly("a", "b");
   }
 
+  private static HasMetadata[] fourEqualPods() {
+    return new HasMetadata[] {boundAt(1, member("a")), boundAt(2, member("b")), boundAt(3, member("c")), boundAt(4, member("d"))};
+  }
+
+  @Test
+  void aRaisedMinimumTakesInEqualBorrowersOnlyWhenTheQuotaCoversThem() {
+    QueueAccounting accounting = under(3, fourEqualPods());
+
+    accounting.putPodGroup(gang(4, null, List.of()));
+    assertThat(coreIn(accounting)).containsExactly("a", "b");
+
+    accounting.putQueue(department(4));
+    assertThat(coreIn(accounting)).containsExactly("a", "b", "c", "d");
+
+    accounting.putPodGroup(gang(1, null, List.of()));
+    assertThat(coreIn(accounting)).containsExactly("a");
+
+    accounting.putQueue(department(1));
+    accounting.putPodGroup(gang(2, null, List.of()));
+    assertThat(coreIn(accounting)).as("the lowered minimum has given up its quota").containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, a b c", "6, a b c d pending"})
+  void withEnoughQuotaARaisedMinimumTakesInBorrowersBesideAPendingPod(int minimum, String core) {
+    QueueAccounting accounting = under(6, fourEqualPods());
+    accounting.put(member("pending").obj(), RULE);
+
+    accounting.putPodGroup(gang(minimum, null, List.of()));
+
+    assertThat(coreIn(accounting)).containsExactly(core.split(" "));
+  }
+
+  @Test
+  void aBorrowerThatIsBeingBoundDuringARaiseNeedsQuota() {
+    QueueAccounting accounting = under(2, boundAt(1, member("a")), boundAt(1, member("b")), member("c").obj());
+    accounting.put(boundAt(1, member("a")), RULE);
+    accounting.putPod(QueuePod.of(member("c").obj(), RULE).withNode("n"));
+
+    accounting.putPodGroup(gang(3, null, List.of()));
+    accounting.put(boundAt(2, member("c")), RULE);
+
+    assertThat(coreIn(accounting)).containsExactly("a", "b");
+  }
+
+  @Test
+  void theOldestBorrowerIsNextAgainAfterARefusedRaiseIsUndone() {
+    QueueAccounting accounting = under(2, fourEqualPods());
+    List.of(gang(3, null, List.of()), gang(2, null, List.of()), boundAt(5, member("e"))).forEach(object -> accounting.put(object, RULE));
+
+    accounting.removePod("default/a");
+
+    assertThat(coreIn(accounting)).containsExactly("b", "c");
+  }
+
+  @Test
+  void aRaisedMinimumOfASubgroupNeedsQuota() {
+    QueueAccounting accounting =
+        under(1, gang(null, null, List.of(Map.of("name", "w"))), boundAt(1, member("a", "w")), boundAt(2, member("b", "w")));
+
+    accounting.putPodGroup(gang(null, null, List.of(Map.of("name", "w", "minMember", 2))));
+
+    assertThat(coreIn(accounting)).containsExactly("a");
+  }
+
   /** Members are bound whenever the quota lets them, and end at random. */
   @ParameterizedTest
   @ValueSource(ints = {1, 6})
@@ -287,11 +353,15 @@ final class GangCoresTest {
     assertCore(List.of(gang(null, null, subGroups), boundAt(1, member("a", "x"))));
   }
 
+  private static HasMetadata jobWithMinimum(int pods) {
+    return new JobBuilder().withNewMetadata().withNamespace("default").withName("j").withUid("j")
+        .addToLabels(Map.of("kai.scheduler/queue", "q", "kai.scheduler/preemptibility", "semi-preemptible"))
+        .addToAnnotations(KaiPodGroup.MIN_MEMBER, "" + pods).endMetadata().build();
+  }
+
   @Test
-  void theAnnotationOfALabelledOwnerIsItsMinimum() {
-    List<HasMetadata> objects = new ArrayList<>(List.of(new JobBuilder().withNewMetadata().withNamespace("default").withName("j")
-        .withUid("j").addToLabels(Map.of("kai.scheduler/queue", "q", "kai.scheduler/preemptibility", "semi-preemptible"))
-        .addToAnnotations(KaiPodGroup.MIN_MEMBER, "2").endMetadata().build()));
+  void theAnnotationOfALabelledOwnerIsItsMinimumAndRisesOnlyWithinTheQuota() {
+    List<HasMetadata> objects = new ArrayList<>(List.of(jobWithMinimum(2)));
     for (int i = 0; i < 4; i++) {
       Pod pod = boundAt(i, pod("p" + i).cpu("1"));
       pod.getMetadata().setOwnerReferences(
@@ -301,13 +371,16 @@ final class GangCoresTest {
     }
 
     assertCore(objects, "p0", "p1");
+
+    QueueAccounting accounting = under(3, objects.toArray(HasMetadata[]::new));
+    List.of(jobWithMinimum(3), jobWithMinimum(4)).forEach(job -> accounting.put(job, RULE));
+    assertThat(coreIn(accounting)).containsExactly("p0", "p1", "p2");
   }
 
   @Test
   void theCoreFollowsAnEditedMinimumAndADeletedPod() {
-    var accounting = new QueueAccounting();
-    List.of(gang(1, null, List.of()), boundAt(1, member("a")), boundAt(2, member("b")), boundAt(3, member("c")))
-        .forEach(object -> accounting.put(object, RULE));
+    QueueAccounting accounting =
+        under(2, gang(1, null, List.of()), boundAt(1, member("a")), boundAt(2, member("b")), boundAt(3, member("c")));
 
     accounting.putPodGroup(gang(2, null, List.of()));
     assertThat(coreIn(accounting)).containsExactly("a", "b");

@@ -132,6 +132,17 @@ final class SemiPreemptibleScenarioTest {
         .arrives(in("a", "owner", 6)).after(LONG).then(evicted()).then(placed("owner", 0)).run();
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, false", "2, true", "4, false", "4, true"})
+  void aRaisedMinimumProtectsBorrowersOnlyWithinTheQuota(int quota, boolean restarted) {
+    Scenario story = cluster(4, quota).withStoredState().arrives(members(4)).after(LONG)
+        .when("the minimum is raised", stage -> stage.update(gang("b").withMinMember(4))).after(SETTLE);
+    if (restarted) {
+      story = story.when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler()).after(SETTLE);
+    }
+    story.arrives(many("a", 2)).after(Duration.ofMinutes(3)).then(placed("b", quota)).then(placed("a", 4 - quota)).run();
+  }
+
   @Test
   void theOtherPodsBecomeTheCoreWhenTheFirstOnesHaveGone() {
     cluster(4, 4).arrives(members(4)).after(LONG).when("two end", stage -> stage.delete("b0").delete("b1")).after(LONG)
