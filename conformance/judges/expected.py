@@ -6,7 +6,7 @@ from pathlib import Path
 HOME = Path(__file__).resolve().parent.parent
 LIST = HOME / 'expected-failures.txt'
 # Options with which the list still applies. --show and --shrink are not among them, so they print the story of a listed seed too.
-NEUTRAL = {'seed', 'count', 'keep', 'reuse', 'beside'}
+NEUTRAL = {'seed', 'count', 'keep', 'reuse', 'beside', 'compare'}
 
 
 def rows():
