@@ -135,6 +135,9 @@ final class JobLedger {
     if (attempt == null || !uid(attempt.pod()).equals(uid(pod))) {
       return;
     }
+    if (incident == Incident.REFUSED) {
+      attempt.reject();
+    }
     if (incident == Incident.STARTED) {
       attempt.resume(time.now());
     } else {

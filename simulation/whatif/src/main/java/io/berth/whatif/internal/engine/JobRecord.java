@@ -37,6 +37,7 @@ final class JobRecord {
     private @Nullable Instant started;
     private @Nullable Instant ended;
     private boolean evicted;
+    private boolean rejected;
     private Charge charge = new Charge("", BigDecimal.ZERO);
     private Instant countedUntil;
     private BigDecimal gpuMillis = BigDecimal.ZERO;
@@ -106,6 +107,11 @@ final class JobRecord {
       savedGpuMillis = BigDecimal.ZERO;
       workingSince = null;
       idle = true;
+    }
+
+    /** Notes that the kubelet rejects the pod, so that its binding is not the start of its job. */
+    void reject() {
+      rejected = true;
     }
 
     void resume(Instant now) {
@@ -179,7 +185,7 @@ final class JobRecord {
   }
 
   boolean hasStarted() {
-    return attempts.stream().anyMatch(Attempt::hasStarted);
+    return start().isPresent();
   }
 
   boolean isFinished() {
@@ -197,7 +203,8 @@ final class JobRecord {
   }
 
   Optional<Instant> start() {
-    return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.started)).min(Comparator.naturalOrder());
+    return attempts.stream().filter(attempt -> !attempt.rejected).flatMap(attempt -> Stream.ofNullable(attempt.started))
+        .min(Comparator.naturalOrder());
   }
 
   /** Returns the time of the last pod's success; empty if the job is unfinished. */
