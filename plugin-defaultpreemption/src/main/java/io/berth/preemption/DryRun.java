@@ -9,11 +9,14 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.AdmissionFailures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +31,14 @@ final class DryRun {
   private final DefaultPreemptionArgs args;
   private final DisruptionBudgets budgets;
   private final KnownTrials known;
+  private final AdmissionFailures admissionFailures;
 
   DryRun(Handle handle, DefaultPreemptionArgs args, DisruptionBudgets budgets) {
     this.handle = handle;
     this.args = args;
     this.budgets = budgets;
     this.known = new KnownTrials(handle, budgets);
+    this.admissionFailures = SchedulerServices.of(handle).admissionFailures;
   }
 
   /**
@@ -67,6 +72,18 @@ final class DryRun {
     return false;
   }
 
+  /** Victims on a node that rejects the preemptor would go in vain, so only a disruption budget counts for more. */
+  private boolean isBetter(NodeTrial.Result.Fits one, NodeTrial.Result.Fits other, Set<String> avoided) {
+    boolean isOtherAvoided = evictsOn(avoided, other.candidate());
+    return evictsOn(avoided, one.candidate()) == isOtherAvoided || one.cost().pdbViolations() != other.cost().pdbViolations()
+        ? one.cost().isBelow(other.cost())
+        : isOtherAvoided;
+  }
+
+  private boolean evictsOn(Set<String> nodes, Candidate candidate) {
+    return nodes.contains(candidate.node()) && !candidate.victims().stream().allMatch(handle.room()::isLeaving);
+  }
+
   Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
     // Without such nodes PreFilter may have ended early, and later plugins have no state for a signature.
@@ -79,6 +96,7 @@ final class DryRun {
     int enough = args.enoughOf(count);
     List<Candidate> found = new ArrayList<>(enough);
     NodeTrial.Result.Fits best = null;
+    Set<String> avoided = admissionFailures.avoidedBy(List.of(attempt.preemptor));
     var noVictims = new NodeTrial.Result.Not(NodeTrial.noVictims(attempt.preemptor));
     int at = count == 0 ? 0 : handle.random().nextInt(count);
     for (int i = 0; i < count && (found.isEmpty() || found.size() + violating.size() < enough); i++) {
@@ -101,7 +119,7 @@ final class DryRun {
         List<Candidate> list = fits.cost().pdbViolations() == 0 ? found : violating;
         if (list.size() < enough) {
           list.add(fits.candidate());
-          best = best == null || fits.cost().isBelow(best.cost()) ? fits : best;
+          best = best == null || isBetter(fits, best, avoided) ? fits : best;
         }
       } else if (result instanceof NodeTrial.Result.Not not) {
         others.add(node);

@@ -28,6 +28,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
@@ -86,6 +87,7 @@ final class GangPreemption {
   private final Supplier<QueueRules> queueRules;
   private final RejectionKinds rejectionKinds;
   private final UndecidedNodes undecidedNodes;
+  private final AdmissionFailures admissionFailures;
   private final PreemptionExtensions ownRules;
   private final VictimOrder order;
   private final DisruptionBudgets budgets;
@@ -102,6 +104,7 @@ final class GangPreemption {
     this.queueRules = services.queueRules;
     this.rejectionKinds = services.rejectionKinds;
     this.undecidedNodes = services.undecidedNodes;
+    this.admissionFailures = services.admissionFailures;
     this.ownRules = ownRules;
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
@@ -214,7 +217,24 @@ final class GangPreemption {
       if (outcome.status.isError()) {
         return new PostFilterResult(outcome.status, NominatingInfo.NOOP);
       }
-      return outcome.choice == null ? noVictims() : open(outcome.choice);
+      return outcome.choice == null ? noVictims() : open(awayFromRejectingNodes(outcome.choice));
+    }
+
+    /** Searches again without the victims on nodes that reject the members, if the first choice has some. Their free room stays open. */
+    private Choice awayFromRejectingNodes(Choice first) {
+      Set<String> avoided = admissionFailures.avoidedBy(members);
+      Predicate<PodInfo> goesInVain = pod -> avoided.contains(pod.nodeName()) && !leaving.contains(pod.uid());
+      if (first.gone.stream().noneMatch(goesInVain) || first.placed.stream().map(PodInfo::nodeName).noneMatch(avoided::contains)) {
+        return first;
+      }
+      removable.removeIf(unit -> unit.pods().stream().anyMatch(goesInVain));
+      Outcome second = undecidedNodes.avoidedBy(this::search, this::isJustified);
+      Choice other = second == null ? null : second.choice;
+      return other != null && other.placed.size() >= first.placed.size() && violationsOf(other) <= violationsOf(first) ? other : first;
+    }
+
+    private long violationsOf(Choice choice) {
+      return choice.gone.stream().map(PodInfo::uid).filter(overBudget::contains).count();
     }
 
     private Outcome search() {

@@ -23,6 +23,7 @@ import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.PackingScore;
 import io.berth.services.internal.base.PlacedPodExplanation;
+import io.berth.services.internal.ports.ProfileRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,8 @@ public final class GpuPacking {
       Optional.ofNullable(packer.servers()).ifPresent(servers -> manager.rules().packServers(handle.profileName(), servers));
       link = manager.linkOf(handle.profileName());
       link.orderBy(packer::orderFor);
+      // Packing would send each replacement of a rejected pod to the same node.
+      SchedulerServices.of(handle).rules.update(rules -> rules.with(ProfileRule.AVOIDS_REJECTING_NODES, handle.profileName()));
     }
 
     @Override

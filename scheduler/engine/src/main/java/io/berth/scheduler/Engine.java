@@ -31,6 +31,7 @@ import io.berth.scheduler.internal.events.PodChanges;
 import io.berth.scheduler.internal.events.PodHandler;
 import io.berth.scheduler.internal.events.PodReactions;
 import io.berth.scheduler.internal.events.RequiredKinds;
+import io.berth.scheduler.internal.events.VanishedPods;
 import io.berth.scheduler.internal.events.Watches;
 import io.berth.scheduler.internal.explain.Explainer;
 import io.berth.scheduler.internal.planning.PlanningService;
@@ -55,6 +56,7 @@ import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.guard.HandleGuard;
+import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.CustomLimits;
@@ -137,7 +139,9 @@ final class Engine {
     kindHandlers = new KindHandlers(queue, meter, services.unreleased);
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
-    podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, parts.stores(), meter);
+    var vanished = new VanishedPods(services.admissionFailures, pod -> rules.has(ProfileRule.AVOIDS_REJECTING_NODES, pod) && isRunning(),
+        parts.cluster(), parts.cache(), parts.lifecycle(), parts.timers());
+    podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, vanished, parts.stores(), meter);
     ClusterEvents source = builder.watches == null ? parts.cluster() : builder.watches;
     watches = new Watches(source, parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
     handles.forEach(handle -> handle.watchWith(watches));
@@ -334,6 +338,7 @@ final class Engine {
         parts.preBindTimeout(),
         parts.holds(),
         services.refusals,
+        services.admissionFailures,
         parts.room(),
         new GroupEvents(parts.podGroups(), services.refusals, parts.cluster(), parts.timers()),
         parts.thread(),

@@ -24,6 +24,7 @@ import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.DeviceRules;
@@ -75,6 +76,7 @@ public final class SnapshotReader {
   private final StoredState storedState;
   private final PodAges ages;
   private final HeldRoom heldRoom;
+  private final AdmissionFailures admissionFailures;
   private final RoomPrecedence precedence;
   private final Supplier<QueueRules> queueRules;
   private final Supplier<DeviceRules> deviceRules;
@@ -129,6 +131,7 @@ public final class SnapshotReader {
     this.storedState = services.storedState;
     this.ages = services.ages;
     this.heldRoom = services.held;
+    this.admissionFailures = services.admissionFailures;
     this.precedence = services.precedence;
     this.queueRules = services.queueRules;
     this.deviceRules = services.deviceRules;
@@ -246,8 +249,16 @@ public final class SnapshotReader {
     Map<String, Set<String>> admitted = new HashMap<>();
     all.stream().filter(pod -> pod.pin() == null)
         .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> deviceRules.get().isSizedByNode(pod.info()) ? Set.of()
-            : held.openAmong(confined.allowedAmong(reading.volumes.reachedNodes(pod.arriving()), pod), pod)));
+            : held.openAmong(confined.allowedAmong(notRejecting(reading.volumes.reachedNodes(pod.arriving()), pod, nodes), pod), pod)));
     return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), admitted, handle.featureGates());
+  }
+
+  /** A running pod does not move to a node that would reject its replacement. Both sets are {@code null} for all nodes. */
+  private @Nullable Set<String> notRejecting(@Nullable Set<String> given, SnapshotPod pod, List<SnapshotNode> nodes) {
+    Set<String> avoided = pod.isPending() ? Set.of() : admissionFailures.avoidedBy(List.of(pod.info()));
+    return avoided.isEmpty() ? given
+        : (given == null ? nodes.stream().map(SnapshotNode::name) : given.stream())
+            .filter(node -> !avoided.contains(node) || node.equals(pod.info().nodeName())).collect(Collectors.toSet());
   }
 
   /** Leaves out a gang for which room is being made already. */

@@ -94,6 +94,21 @@ public final class VictimSearch {
   /** Returns the cheapest choice that it finds among the units. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
+    Result cheapest = findAmong(inventory, job, units, rule, trials, steps);
+    // Victims on a node that rejects the job's pods would go in vain. Its free room stays open, so that no pod is evicted to avoid it.
+    Set<String> avoided = inventory.services.admissionFailures.avoidedBy(job.pods());
+    Predicate<PricedUnit> isElsewhere = unit -> Collections.disjoint(unit.nodes(), avoided);
+    Choice first = cheapest.choice;
+    if (first == null || first.placed().stream().map(PodInfo::nodeName).noneMatch(avoided::contains)
+        || first.units().stream().allMatch(isElsewhere)) {
+      return cheapest;
+    }
+    Result other = findAmong(inventory, job, units.stream().filter(isElsewhere).toList(), rule, trials, steps.quarterOfRest());
+    return other.choice != null && other.choice.price().lastResorts() <= first.price().lastResorts() ? other : cheapest;
+  }
+
+  private static Result findAmong(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
+      StepBudget steps) {
     Supplier<Result> once =
         () -> inventory.services.engine.runSearch("the search for the victims of " + job.name(), () -> {
           var search = new VictimSearch(inventory, job, units, rule, trials, steps);

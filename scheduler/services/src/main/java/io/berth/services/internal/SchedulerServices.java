@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterFacts;
@@ -60,6 +61,7 @@ public final class SchedulerServices {
   public final Refusals refusals;
   public final SearchFailures searchFailures;
   public final LoopFailures loopFailures;
+  public final AdmissionFailures admissionFailures;
   public final RejectionKinds rejectionKinds = new RejectionKinds();
   public final CustomLimits customLimits = new CustomLimits();
   public final UndecidedNodes undecidedNodes = new UndecidedNodes();
@@ -87,6 +89,7 @@ public final class SchedulerServices {
     storedState = new StoredState(() -> profiles.apply(""));
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
+    admissionFailures = new AdmissionFailures(timers);
     ages = new PodAges(shareRules, rules, timers);
     var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, ruleRefusals, searchFailures,
         clusterFacts, rules, queueRules, ages, engine, deviceRules);

@@ -185,6 +185,7 @@ final class RecordedFields {
   private static final Field POD_STATUS =
       object(
           "phase", oneOf("Pending", "Running", "Succeeded", "Failed", "Unknown"),
+          "reason", word((names, reason) -> names.hidden() ? "Hidden" : reason),
           "nominatedNodeName", name("node"),
           "startTime", amount(),
           "conditions", list(RecordedFields::condition),

@@ -375,6 +375,9 @@ public final class RecordingPlayer {
     status.setConditions(conditions);
     status.setExtendedResourceClaimStatus(known == null ? null : known.getExtendedResourceClaimStatus());
     status.setNominatedNodeName(known == null ? null : known.getNominatedNodeName());
+    if (there != null && !nodeName(there).equals(nodeName(recorded))) {
+      status.setReason(null); // it was another node's kubelet that rejected the pod
+    }
     if (!PodPhases.isFinished(recorded) && (there == null || nodeName(there).isEmpty() || nodeName(recorded).isEmpty())) {
       status.setPhase("Pending"); // nothing can have started it
       status.setStartTime(null);

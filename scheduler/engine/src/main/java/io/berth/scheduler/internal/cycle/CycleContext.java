@@ -13,6 +13,7 @@ import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.room.RoomEvents;
 import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param preBindTimeout the time limit of that phase; zero for none
  * @param holds records why pods are held
  * @param refusals records why remedies do not help
+ * @param admissionFailures the nodes that pods avoid
  * @param room the reservations
  * @param groupEvents repeats the reasons of members on their groups
  * @param thread the scheduler's own
@@ -54,6 +56,7 @@ public record CycleContext(
     Duration preBindTimeout,
     BlockedPods holds,
     Refusals refusals,
+    AdmissionFailures admissionFailures,
     RoomEvents room,
     GroupEvents groupEvents,
     SchedulingThread thread,

@@ -78,6 +78,8 @@ final class MemberPlacer {
   boolean asUpstream;
   /** True if each member may have its preferred node only. */
   boolean pinned;
+  /** The nodes that no member may have. */
+  Set<String> excluded = Set.of();
   /** True if a member may get its devices together with the members on a node. */
   boolean joins;
   /** True if the limit of failed joins has cut off some choices. */
@@ -529,7 +531,7 @@ final class MemberPlacer {
     ClusterSnapshot snapshot = trial.snapshot();
     ProfileRunner runner = trial.runnerOf(pod);
     throwOnError(trial.readiness(runner));
-    NodeSearch search = finder.find(runner, state, pod, snapshot, pinned ? pin(pod, scope) : scope);
+    NodeSearch search = finder.find(runner, state, pod, snapshot, (pinned ? pin(pod, scope) : scope).without(excluded, snapshot));
     if (!UndecidedNodes.isUndecided(search.status())) {
       throwOnError(search.status());
     }

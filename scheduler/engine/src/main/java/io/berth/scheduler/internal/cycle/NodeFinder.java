@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +48,29 @@ final class NodeFinder {
   }
 
   /**
-   * The limits of the search for a member of a pod group.
+   * The limits of a search, such as that for a member of a pod group.
    *
    * @param nodes the places in the snapshot of the nodes to look at
    * @param first the node to try before the others, or the empty string
    * @param wanted how many nodes to find, in the given order; 0 for the usual share, starting where the last search stopped
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-  record Scope(int[] nodes, String first, int wanted) {}
+  record Scope(int[] nodes, String first, int wanted) {
+    Scope without(Set<String> excluded, ClusterSnapshot snapshot) {
+      return excluded.isEmpty() ? this
+          : new Scope(Arrays.stream(nodes).filter(index -> !excluded.contains(snapshot.nodes().get(index).name())).toArray(),
+              excluded.contains(first) ? "" : first, wanted);
+    }
+  }
+
+  /** Searches all nodes except the excluded ones. */
+  NodeSearch findOutside(Set<String> excluded, ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot) {
+    if (excluded.isEmpty()) {
+      return find(profile, state, pod, snapshot);
+    }
+    var all = new Scope(IntStream.range(0, snapshot.nodes().size()).toArray(), profile.firstNodeFor(pod), 0);
+    return find(profile, state, pod, snapshot, all.without(excluded, snapshot));
+  }
 
   NodeSearch find(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot, Scope scope) {
     return new Search(profile, state, pod, snapshot, scope).run();

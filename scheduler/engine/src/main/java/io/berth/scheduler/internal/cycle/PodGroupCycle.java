@@ -174,13 +174,14 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     Map<String, String> nominated = nominations(members);
     // The trial hides the nominations of its members, while cached results must hold for the real nominations.
     NodeFinder nodes = nominated.isEmpty() ? finder : new NodeFinder(parts.percentageOfNodesToScore, null);
-    Supplier<PodGroupSearch.Result> search = () -> parts.trials.groupTrial(trial -> {
+    Function<Set<String>, PodGroupSearch.Result> searchOutside = excluded -> parts.trials.groupTrial(trial -> {
       PodGroupSearch.Settings settings = settings(trial, nodes, parts.random, nominated, null);
-      PodGroupSearch.Result free = new PodGroupSearch(trial, group, members, settings).run();
+      PodGroupSearch.Result free = new PodGroupSearch(trial, group, members, settings).outside(excluded).run();
       return free.failure() == null && takesHeldRoom(free.seats(), members, nominated)
-          ? new PodGroupSearch(trial, group, members, settings).onPreferredNodesOnly().run()
+          ? new PodGroupSearch(trial, group, members, settings).outside(excluded).onPreferredNodesOnly().run()
           : free;
     });
+    Supplier<PodGroupSearch.Result> search = () -> avoidingRejectingNodes(members, searchOutside);
     RoomPrecedence precedence = context.room().precedence();
     PodGroupSearch.Result elsewhere = precedence.hasLastResort(members.get(0)) ? precedence.withoutLastResort(search) : null;
     PodGroupSearch.Result result = elsewhere != null && elsewhere.failure() == null ? elsewhere : search.get();
@@ -203,6 +204,24 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     }
     attemptCount.increment(outcome, members.get(0).schedulerName());
     attemptDuration.observe((context.timers().nanoTime() - start) / 1e9);
+  }
+
+  /** Searches all nodes first, so that a gang which fits nowhere costs one search. A left-over elastic member gets its own cycle. */
+  private PodGroupSearch.Result avoidingRejectingNodes(List<PodInfo> members, Function<Set<String>, PodGroupSearch.Result> searchOutside) {
+    PodGroupSearch.Result anywhere = searchOutside.apply(Set.of());
+    if (anywhere.failure() != null) {
+      return anywhere;
+    }
+    for (Set<String> excluded : context.admissionFailures().exclusionsFor(members)) {
+      if (anywhere.seats().stream().noneMatch(seat -> excluded.contains(seat.pod().nodeName()))) {
+        break;
+      }
+      PodGroupSearch.Result elsewhere = searchOutside.apply(excluded);
+      if (elsewhere.failure() == null && !elsewhere.seats().isEmpty()) {
+        return elsewhere;
+      }
+    }
+    return anywhere;
   }
 
   /** A gang is like another only if all its members have been tried, and none has a node. */

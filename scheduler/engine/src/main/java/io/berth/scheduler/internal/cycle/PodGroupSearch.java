@@ -134,6 +134,11 @@ final class PodGroupSearch {
     return this;
   }
 
+  PodGroupSearch outside(Set<String> nodes) {
+    placer.excluded = nodes;
+    return this;
+  }
+
   /** Lets members join nodes from the first pass on. Otherwise a minimum that fits without that would leave the other members out. */
   PodGroupSearch joiningAtOnce() {
     placer.joins = true;
@@ -199,6 +204,7 @@ final class PodGroupSearch {
     var own = new Settings(settings.cluster, settings.finder, new Random(0), settings.preferredNodes, node -> 0);
     var again = new PodGroupSearch(trial, group, members, own);
     again.placer.pinned = placer.pinned;
+    again.placer.excluded = placer.excluded;
     again.backtracking.usesBounds = false;
     if (again.run().failure == null) {
       trial.shortcutCheck().fail("the search has ruled out " + root + ", but it fits");

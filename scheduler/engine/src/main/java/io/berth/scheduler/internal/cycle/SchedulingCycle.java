@@ -22,6 +22,8 @@ import io.berth.services.internal.room.UndecidedNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -158,7 +160,7 @@ public final class SchedulingCycle {
       fail(attempt, CycleFailure.NO_NODES, NominatingInfo.CLEAR);
       return;
     }
-    if (context.room().precedence().hasLastResort(attempt.pod()) && placeOutsideHeldRoom(attempt, snapshot)) {
+    if (placeOnPreferredRoom(attempt, snapshot)) {
       return;
     }
     NodeSearch search = finder.find(profile, attempt.state(), attempt.pod(), snapshot);
@@ -175,11 +177,35 @@ public final class SchedulingCycle {
     }
   }
 
-  /** Searches with a state of its own, so that a failure leaves nothing for the search that may use the held room. */
-  private boolean placeOutsideHeldRoom(Attempt attempt, ClusterSnapshot snapshot) {
+  /**
+   * Tries the searches that leave out some room. Room that is held for others comes last, even after a node that has rejected the pod's
+   * predecessor.
+   */
+  private boolean placeOnPreferredRoom(Attempt attempt, ClusterSnapshot snapshot) {
+    List<Set<String>> exclusions = context.admissionFailures().exclusionsFor(List.of(attempt.pod()));
+    if (context.room().precedence().hasLastResort(attempt.pod())) {
+      for (Set<String> excluded : exclusions) {
+        if (placeOutside(excluded, true, attempt, snapshot)) {
+          return true;
+        }
+      }
+      if (placeOutside(Set.of(), true, attempt, snapshot)) {
+        return true;
+      }
+    }
+    for (Set<String> excluded : exclusions) {
+      if (placeOutside(excluded, false, attempt, snapshot)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Searches with a state of its own, so that a failure leaves nothing for the search that may use all room. */
+  private boolean placeOutside(Set<String> excluded, boolean closesLastResort, Attempt attempt, ClusterSnapshot snapshot) {
     var first = new Attempt(attempt.queued(), attempt.pod(), attempt.profile(), new CycleState(), attempt.start());
-    NodeSearch search =
-        context.room().precedence().withoutLastResort(() -> finder.find(first.profile(), first.state(), first.pod(), snapshot));
+    Supplier<NodeSearch> find = () -> finder.findOutside(excluded, first.profile(), first.state(), first.pod(), snapshot);
+    NodeSearch search = closesLastResort ? context.room().precedence().withoutLastResort(find) : find.get();
     boolean fits = search.status().isSuccess() && !search.feasible().isEmpty();
     if (fits) {
       pick(first, search);

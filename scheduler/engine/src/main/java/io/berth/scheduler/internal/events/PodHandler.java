@@ -29,17 +29,20 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
 
   private final PodReactions reactions;
   private final DeferredResizes resizes;
+  private final VanishedPods vanished;
   private final @Nullable ObjectStore<Pod> store;
   private final EventMeter meter;
 
   /** Hands pods on to the reactions. */
   public PodHandler(
-      PodStore pods, EffectiveRequests requests, PodReactions reactions, DeferredResizes resizes, Stores stores, EventMeter meter) {
+      PodStore pods, EffectiveRequests requests, PodReactions reactions, DeferredResizes resizes, VanishedPods vanished, Stores stores,
+      EventMeter meter) {
     this.pods = pods;
     this.requests = requests;
     this.builtInFormula = EffectiveRequests.upstream().getClass().isInstance(requests);
     this.reactions = reactions;
     this.resizes = resizes;
+    this.vanished = vanished;
     this.store = stores.find(ResourceKind.PODS);
     this.meter = meter;
   }
@@ -71,6 +74,7 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       resizes.changed(null, pod);
     } else if (!sameVersion(known.pod(), object)) {
       put(pod);
+      vanished.updated(known, pod);
       reactions.updated(known, pod);
       resizes.changed(known, pod);
     }
@@ -107,6 +111,7 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
 
   private void remove(PodInfo pod, boolean finalStateUnknown) {
     PodInfo known = pods.get(pod.key());
+    vanished.removed(pod);
     pods.remove(pod);
     resizes.changed(known, null);
     if (store != null) {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class WatchedJobs implements EventSink<Job> {
   /** A replacement is created at least this long after its Job's start. */
   public static final Duration SHORTEST_BACKOFF = Duration.ofSeconds(10);
-  private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);
+  static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);
 
   private final Handle handle;
   private final FitCheckLink fitCheck;

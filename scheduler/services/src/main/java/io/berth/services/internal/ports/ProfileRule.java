@@ -1,6 +1,6 @@
 package io.berth.services.internal.ports;
 
-/** The {@link SchedulingRules} by which the preemptions of one profile's pods differ from those of kube-scheduler. */
+/** The {@link SchedulingRules} by which the decisions about one profile's pods differ from those of kube-scheduler. */
 public enum ProfileRule {
   /** A preemptor holds topology domains and its {@code ReadWriteOncePod} volumes, and not only room on its node. */
   HOLDS_DOMAINS,
@@ -17,5 +17,7 @@ public enum ProfileRule {
   /** The devices of a gang's member are free only once the scheduler has seen its end. */
   KEEPS_DEVICES_UNTIL_MEMBER_ENDS,
   /** A node that offers its GPUs both by a device plugin and by a DRA driver is used through only one of them. */
-  USES_ONE_GPU_OFFER
+  USES_ONE_GPU_OFFER,
+  /** A pod prefers other nodes to those whose kubelets have lately rejected a pod of its controller. */
+  AVOIDS_REJECTING_NODES
 }

@@ -49,6 +49,15 @@ public record SchedulingRules(Set<SchedulerRule> ofScheduler, int equalPodsFollo
     return new SchedulingRules(all, equalPodsFollowFrom, byProfile);
   }
 
+  /** Returns a copy in which the profile has this rule too. */
+  public SchedulingRules with(ProfileRule rule, String profile) {
+    Set<ProfileRule> rules = new HashSet<>(byProfile.getOrDefault(profile, Set.of()));
+    rules.add(rule);
+    Map<String, Set<ProfileRule>> all = new HashMap<>(byProfile);
+    all.put(profile, Set.copyOf(rules));
+    return new SchedulingRules(ofScheduler, equalPodsFollowFrom, all);
+  }
+
   /** Returns a copy in which equal pods follow each other from this length of the queue on, unless they do so earlier. */
   public SchedulingRules withEqualPodsFollowingFrom(int queuedPods) {
     return new SchedulingRules(ofScheduler, Math.min(equalPodsFollowFrom, queuedPods), byProfile);

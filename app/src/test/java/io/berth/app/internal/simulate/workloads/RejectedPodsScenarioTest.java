@@ -1,0 +1,202 @@
+package io.berth.app.internal.simulate.workloads;
+
+import static io.berth.app.internal.simulate.GpuStory.deployment;
+import static io.berth.app.internal.simulate.GpuStory.job;
+import static io.berth.app.internal.simulate.GpuStory.statefulSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.internal.simulate.GpuOutcome;
+import io.berth.app.internal.simulate.GpuStory.Work;
+import io.berth.app.internal.simulate.GpuStory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The replacements of pods that a kubelet has rejected at admission. */
+@Tag("queues")
+final class RejectedPodsScenarioTest {
+  private static final String BREAK = "break: n0, fault: refusesPods, reason: TopologyAffinityError";
+
+  @TempDir
+  private Path folder;
+
+  private static GpuStory nodes(int count) {
+    return GpuStory.nodes(count).queue("team", 64, -1, "preemptMinRuntime: 0s");
+  }
+
+  private GpuOutcome play(GpuStory story, String until) throws IOException {
+    return GpuOutcome.of(story, until, folder);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GpuCluster", "GpuPacking"})
+  void aJobLeavesTheNodeThatPackingPrefers(String plugin) throws IOException {
+    GpuOutcome outcome = play(nodes(2).withOnly(plugin).at("0s", job("resident", "team", 6).on("n0")).step("1m", BREAK)
+        .at("2m", job("train", "team", 2)), "10m");
+
+    assertThat(outcome.nodes("train")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void aPodWithAClaimLeavesThePreferredNode() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(8, "").node(8, "").queue("team", 64).step("0s", BREAK);
+
+    assertThat(play(story.at("1m", job("train", "team", 4).preferring("n0")), "10m").nodes("train")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void aReplicaLeavesTheNodeThatIsHeldForIt() throws IOException {
+    GpuOutcome outcome = play(nodes(2).at("0s", deployment("serve", "team", 8).preferring("n0")).step("1m", BREAK)
+        .apply("2m", deployment("serve", "team", 8).preferring("n0").cpus(2).strategy("type: Recreate")), "10m");
+
+    assertThat(outcome.nodes("serve")).containsExactly("n0", "n0", "n1");
+  }
+
+  @Test
+  void aStatefulSetLeavesAlthoughItDeletesItsFailedPodAtOnce() throws IOException {
+    GpuOutcome outcome = play(nodes(2).step("0s", BREAK).at("1m", statefulSet("db", "team", 8).preferring("n0")), "10m");
+
+    assertThat(outcome.nodes("db")).startsWith("n0").endsWith("n1").hasSizeLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void aGangsMemberLeavesTheNodeThatIsHeldForIt() throws IOException {
+    GpuOutcome outcome = play(nodes(3).step("0s", BREAK).at("1m", job("train", "team", 8).gang(2).preferring("n0", "n1")), "10m");
+
+    assertThat(outcome.nodes("train")).containsExactlyInAnyOrder("n0", "n1", "n2");
+  }
+
+  @Test
+  void aGangLeavesTheRackThatItsPlacementPrefers() throws IOException {
+    GpuStory story = new GpuStory().node(8, "rack: a").node(8, "rack: b").queue("team", 64).at("0s", job("resident", "team", 4).on("n0"))
+        .step("1m", BREAK).at("2m", job("train", "team", 2).gang(2).preferring("n0")
+            .annotated("kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack"));
+
+    assertThat(play(story, "10m").nodes("train")).containsExactly("n0", "n0", "n1", "n1");
+  }
+
+  @Test
+  void aJobLeavesTheNodeOfItsTurn() throws IOException {
+    GpuOutcome outcome = play(nodes(2).at("0s", job("first", "team", 8).on("n0").runs("30m").deadline(2000),
+        job("second", "team", 8).on("n1").runs("1800500ms")).step("1m", BREAK).at("2m", job("train", "team", 8).preferring("n0")), "40m");
+
+    assertThat(outcome.report().get("timeline"))
+        .anyMatch(entry -> entry.get("what").asString().equals("roomHeld") && entry.get("seconds").asInt() < 1800);
+    assertThat(outcome.nodes("train")).containsExactly("n0", "n1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n0, n2", "n2, n0"})
+  void aPlanMovesAReplicaToAnotherNode(String broken, String healthy) throws IOException {
+    GpuStory story = nodes(3).withOnly("GpuPacking").withPlans()
+        .at("0s", job("left", "team", 4).on("n0").priority("urgent"), job("right", "team", 4).on("n2").priority("urgent"))
+        .step("1m", "break: " + broken + ", fault: refusesPods").step("1m", "cordon: " + healthy)
+        .at("1m", deployment("serve", "team", 4).preferring(broken))
+        .step("2m", "uncordon: " + healthy).at("2m", job("whole", "team", 8));
+    GpuOutcome outcome = play(story, "5m");
+
+    assertThat(outcome.nodes("serve")).containsExactly(broken, "n1", healthy);
+    assertThat(outcome.nodes("whole")).containsExactly("n1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void withoutOtherRoomAJobRetriesAtOnceAndEvictsNothing(int members) throws IOException {
+    GpuOutcome outcome = play(nodes(2).at("0s", job("low", "team", 8).on("n1").priority("best-effort"))
+        .step("1m", BREAK + ", count: " + members).at("2m", job("train", "team", 4).gang(members)), "10m");
+
+    assertThat(outcome.nodes("train")).hasSize(2 * members).containsOnly("n0");
+    assertThat(outcome.starts("train")).containsOnly(2);
+    assertThat(outcome.nodes("low")).containsExactly("n1");
+    assertThat(outcome.minutes("preempted", "low")).isEmpty();
+  }
+
+  @Test
+  void aPodRetriesRatherThanTakeTheRoomOfALostMember() throws IOException {
+    GpuStory story = nodes(3).queue("borrower", 0).at("0s", job("gang", "borrower", 8).gang(2).preferring("n1", "n2"))
+        .step("1m", "break: n0, fault: refusesPods, count: 5").at("2m", deployment("serve", "team", 8))
+        .step("2m", "finish: pod/gang-0-*, exitCode: 1");
+    GpuOutcome outcome = play(story, "10m");
+
+    assertThat(outcome.nodes("serve")).hasSize(6).containsOnly("n0");
+    assertThat(outcome.nodes("gang")).hasSize(3).doesNotContain("n0");
+  }
+
+  /** The job is rejected by n0 while n1 is full. During its back-off, n0 fills with a pod that is the cheaper victim. */
+  private static GpuStory bothNodesFill(GpuStory story, String victims, Work urgent, int members) {
+    return story.at("0s", job("dear", victims, 8).on("n1").priority("train")).step("1m", BREAK + ", count: " + members)
+        .at("2m", urgent.priority("urgent"))
+        .at("2m3s", job("cheap", victims, 8).on("n0").priority("best-effort"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GpuCluster", "GpuPacking"})
+  void aPreemptionThatIsNeededAnywayTakesAnotherNode(String plugin) throws IOException {
+    GpuOutcome outcome = play(
+        bothNodesFill(nodes(2).withOnly(plugin).withArg("Backfill", "lostMemberHold: 0s"), "team", job("urgent", "team", 8), 1), "10m");
+
+    assertThat(outcome.starts("cheap")).startsWith(2);
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void aReclaimThatIsNeededAnywayTakesAnotherNode() throws IOException {
+    GpuStory story = nodes(2).queue("borrower", 0, -1, "reclaimMinRuntime: 0s");
+    GpuOutcome outcome = play(bothNodesFill(story, "borrower", job("urgent", "team", 8), 1), "30m");
+
+    assertThat(outcome.starts("cheap")).startsWith(2);
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n1");
+  }
+
+  @Test
+  void aGangWithoutAQueuePreemptsOnAnotherNode() throws IOException {
+    GpuStory story = nodes(2).withOnly("GpuPacking", "VolcanoPodGroups")
+        .add("{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup, metadata: {name: both}, spec: {minMember: 2}}");
+    GpuOutcome outcome =
+        play(bothNodesFill(story, "team", job("urgent", "team", 4).pods(2).podAnnotated("scheduling.k8s.io/group-name: both"), 2), "10m");
+
+    assertThat(outcome.starts("cheap")).startsWith(2);
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n0", "n1", "n1");
+  }
+
+  @Test
+  void aPreemptionUsesTheRejectingNodeIfNoOtherHelps() throws IOException {
+    GpuStory story = nodes(1).queue("borrower", 0).step("1m", BREAK + ", count: 1").at("2m", job("urgent", "team", 8))
+        .at("2m3s", job("cheap", "borrower", 8));
+    GpuOutcome outcome = play(story, "30m");
+
+    assertThat(outcome.starts("cheap")).containsExactly(2);
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n0");
+  }
+
+  @Test
+  void aJobMeetsEachOfManyBadNodesOnceDespiteItsGrowingBackOff() throws IOException {
+    GpuStory story = nodes(9);
+    List<String> bad = List.of("n0", "n1", "n2", "n3", "n4", "n5", "n6", "n7");
+    bad.forEach(node -> story.step("0s", "break: " + node + ", fault: refusesPods"));
+    story.at("1m", job("train", "team", 8).preferring(bad.toArray(String[]::new)));
+
+    assertThat(play(story, "1h").nodes("train")).hasSize(9).doesNotHaveDuplicates().endsWith("n8");
+  }
+
+  @Test
+  void thePlainProfileReturnsToThePreferredNodeAsUpstream() throws IOException {
+    GpuOutcome outcome = play(nodes(2).withOnly("NodeAffinity").step("0s", BREAK).at("1m", job("train", "team", 2).preferring("n0")), "3m");
+
+    assertThat(outcome.nodes("train")).hasSizeGreaterThan(2).containsOnly("n0");
+  }
+
+  @Test
+  void aJobsWaitDoesNotEndWithARejectedBinding() throws IOException {
+    GpuOutcome outcome = play(nodes(1).step("0s", BREAK + ", count: 2").at("1m", job("train", "team", 8)), "10m");
+
+    assertThat(outcome.seconds("bound", "train")).containsExactly(60, 70, 90);
+    assertThat(outcome.report().at("/jobWaits/0/longestWaitSeconds").asInt()).isEqualTo(30);
+  }
+}
