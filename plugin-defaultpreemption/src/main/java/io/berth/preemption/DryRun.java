@@ -9,14 +9,14 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
-import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.base.AdmissionFailures;
+import io.berth.services.internal.victims.Avoidance;
+import io.berth.services.internal.victims.AvoidedNodes;
+import io.berth.services.internal.victims.VictimPrice;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +30,15 @@ final class DryRun {
   private final Handle handle;
   private final DefaultPreemptionArgs args;
   private final DisruptionBudgets budgets;
+  private final AvoidedNodes avoidedNodes;
   private final KnownTrials known;
-  private final AdmissionFailures admissionFailures;
 
-  DryRun(Handle handle, DefaultPreemptionArgs args, DisruptionBudgets budgets) {
+  DryRun(Handle handle, DefaultPreemptionArgs args, DisruptionBudgets budgets, AvoidedNodes avoidedNodes) {
     this.handle = handle;
     this.args = args;
     this.budgets = budgets;
+    this.avoidedNodes = avoidedNodes;
     this.known = new KnownTrials(handle, budgets);
-    this.admissionFailures = SchedulerServices.of(handle).admissionFailures;
   }
 
   /**
@@ -72,20 +72,30 @@ final class DryRun {
     return false;
   }
 
-  /** Victims on a node that rejects the preemptor would go in vain, so only a disruption budget counts for more. */
-  private boolean isBetter(NodeTrial.Result.Fits one, NodeTrial.Result.Fits other, Set<String> avoided) {
-    boolean isOtherAvoided = evictsOn(avoided, other.candidate());
-    return evictsOn(avoided, one.candidate()) == isOtherAvoided || one.cost().pdbViolations() != other.cost().pdbViolations()
-        ? one.cost().isBelow(other.cost())
-        : isOtherAvoided;
-  }
-
-  private boolean evictsOn(Set<String> nodes, Candidate candidate) {
-    return nodes.contains(candidate.node()) && !candidate.victims().stream().allMatch(handle.room()::isLeaving);
-  }
-
+  /** Returns the candidates, if possible without the {@link AvoidedNodes}. */
   Found candidates(CycleState state, Attempt attempt, NodeToStatus statuses) {
     List<NodeInfo> potential = statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
+    Found found = candidatesAmong(potential, state, attempt);
+    Candidate usual = found.best();
+    if (usual == null) {
+      return found;
+    }
+    List<PodInfo> evicted = usual.victims().stream().filter(pod -> !pod.terminating() && !handle.room().isLeaving(pod)).toList();
+    for (Avoidance avoidance : avoidedNodes.after(List.of(attempt.preemptor.withNodeName(usual.node())), evicted, handle.snapshot())) {
+      Found elsewhere = candidatesAmong(potential.stream().filter(node -> !avoidance.covers(node.name())).toList(), state, attempt);
+      Candidate other = elsewhere.best();
+      if (other != null && avoidance.accepts(priceOf(other), priceOf(usual))) {
+        return elsewhere;
+      }
+    }
+    return found;
+  }
+
+  private VictimPrice priceOf(Candidate candidate) {
+    return avoidedNodes.priceOf(candidate.victims(), candidate.pdbViolations());
+  }
+
+  private Found candidatesAmong(List<NodeInfo> potential, CycleState state, Attempt attempt) {
     // Without such nodes PreFilter may have ended early, and later plugins have no state for a signature.
     KnownTrials.OfPod earlier = potential.isEmpty() ? null : known.of(state, attempt);
     List<Candidate> violating = new ArrayList<>();
@@ -96,7 +106,6 @@ final class DryRun {
     int enough = args.enoughOf(count);
     List<Candidate> found = new ArrayList<>(enough);
     NodeTrial.Result.Fits best = null;
-    Set<String> avoided = admissionFailures.avoidedBy(List.of(attempt.preemptor));
     var noVictims = new NodeTrial.Result.Not(NodeTrial.noVictims(attempt.preemptor));
     int at = count == 0 ? 0 : handle.random().nextInt(count);
     for (int i = 0; i < count && (found.isEmpty() || found.size() + violating.size() < enough); i++) {
@@ -119,7 +128,7 @@ final class DryRun {
         List<Candidate> list = fits.cost().pdbViolations() == 0 ? found : violating;
         if (list.size() < enough) {
           list.add(fits.candidate());
-          best = best == null || isBetter(fits, best, avoided) ? fits : best;
+          best = best == null || fits.cost().isBelow(best.cost()) ? fits : best;
         }
       } else if (result instanceof NodeTrial.Result.Not not) {
         others.add(node);

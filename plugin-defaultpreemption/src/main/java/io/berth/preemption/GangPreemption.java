@@ -28,7 +28,6 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
@@ -39,7 +38,10 @@ import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
+import io.berth.services.internal.victims.Avoidance;
+import io.berth.services.internal.victims.AvoidedNodes;
 import io.berth.services.internal.victims.GroupLosses;
+import io.berth.services.internal.victims.VictimPrice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,7 +89,7 @@ final class GangPreemption {
   private final Supplier<QueueRules> queueRules;
   private final RejectionKinds rejectionKinds;
   private final UndecidedNodes undecidedNodes;
-  private final AdmissionFailures admissionFailures;
+  private final AvoidedNodes avoidedNodes;
   private final PreemptionExtensions ownRules;
   private final VictimOrder order;
   private final DisruptionBudgets budgets;
@@ -104,7 +106,7 @@ final class GangPreemption {
     this.queueRules = services.queueRules;
     this.rejectionKinds = services.rejectionKinds;
     this.undecidedNodes = services.undecidedNodes;
-    this.admissionFailures = services.admissionFailures;
+    this.avoidedNodes = services.avoidedNodes;
     this.ownRules = ownRules;
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
@@ -188,6 +190,8 @@ final class GangPreemption {
     private final Set<String> overBudget = new HashSet<>();
     private final Map<String, Integer> weights = new HashMap<>();
     private List<String> ruleReasons = List.of();
+    /** Tests for the nodes whose victims stay in the present trials. */
+    private Predicate<String> isAvoided = _ -> false;
     private List<PodInfo> placed = List.of();
     private Map<String, List<PodInfo>> membersOn = Map.of();
 
@@ -217,24 +221,40 @@ final class GangPreemption {
       if (outcome.status.isError()) {
         return new PostFilterResult(outcome.status, NominatingInfo.NOOP);
       }
-      return outcome.choice == null ? noVictims() : open(awayFromRejectingNodes(outcome.choice));
+      return outcome.choice == null ? noVictims() : open(offAvoidedNodes(outcome.choice));
     }
 
-    /** Searches again without the victims on nodes that reject the members, if the first choice has some. Their free room stays open. */
-    private Choice awayFromRejectingNodes(Choice first) {
-      Set<String> avoided = admissionFailures.avoidedBy(members);
-      Predicate<PodInfo> goesInVain = pod -> avoided.contains(pod.nodeName()) && !leaving.contains(pod.uid());
-      if (first.gone.stream().noneMatch(goesInVain) || first.placed.stream().map(PodInfo::nodeName).noneMatch(avoided::contains)) {
-        return first;
+    /** Returns a choice that needs no victim on the {@link AvoidedNodes}, or else the usual one. */
+    private Choice offAvoidedNodes(Choice usual) {
+      for (Avoidance avoidance : avoidedNodes.after(usual.placed, victimsOf(usual), snapshot)) {
+        isAvoided = avoidance::covers;
+        Outcome outcome = undecidedNodes.avoidedBy(this::search, this::isJustified);
+        Choice other = outcome == null ? null : outcome.choice;
+        if (other != null && escapes(avoidance.rejecting(), other, usual) && avoidance.accepts(priceOf(other), priceOf(usual))) {
+          return other;
+        }
       }
-      removable.removeIf(unit -> unit.pods().stream().anyMatch(goesInVain));
-      Outcome second = undecidedNodes.avoidedBy(this::search, this::isJustified);
-      Choice other = second == null ? null : second.choice;
-      return other != null && other.placed.size() >= first.placed.size() && violationsOf(other) <= violationsOf(first) ? other : first;
+      return usual;
     }
 
-    private long violationsOf(Choice choice) {
-      return choice.gone.stream().map(PodInfo::uid).filter(overBudget::contains).count();
+    /** Other victims are of no use if a member still takes free room on a rejecting node, or if it is left to try that node later. */
+    private static boolean escapes(Set<String> rejecting, Choice other, Choice usual) {
+      return rejecting.isEmpty()
+          || (other.placed.size() >= usual.placed.size() && other.placed.stream().map(PodInfo::nodeName).noneMatch(rejecting::contains));
+    }
+
+    private List<PodInfo> ending(List<PodInfo> gone) {
+      return gone.stream().filter(pod -> !isAvoided.test(pod.nodeName()) || leaving.contains(pod.uid())).toList();
+    }
+
+    private List<PodInfo> victimsOf(Choice choice) {
+      return choice.gone.stream().filter(pod -> !leaving.contains(pod.uid())).toList();
+    }
+
+    private VictimPrice priceOf(Choice choice) {
+      List<PodInfo> victims = victimsOf(choice);
+      DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
+      return avoidedNodes.priceOf(victims, (int) victims.stream().filter(pod -> account.take(pod) != null).count());
     }
 
     private Outcome search() {
@@ -290,7 +310,7 @@ final class GangPreemption {
     }
 
     private PodGroupFit placeWithout(List<Unit> units) {
-      return TrialView.PREEMPTING.without(pods(units)).trial(handle, trial -> {
+      return TrialView.PREEMPTING.without(ending(pods(units))).trial(handle, trial -> {
         List<Unit> victims = units.stream().filter(unit -> !isLeaving(unit)).toList();
         if (!group.root().putsCoreFirst()) {
           return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
@@ -467,7 +487,7 @@ final class GangPreemption {
     }
 
     private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
-      return TrialView.PREEMPTING.without(gone).trial(handle, trial -> {
+      return TrialView.PREEMPTING.without(ending(gone)).trial(handle, trial -> {
         // As in the search, the members' earlier nominations do not count.
         arriving.stream().map(PodInfo::nodeName).distinct().flatMap(node -> handle.nominator().nominatedPodsForNode(node).stream())
             .filter(pod -> memberUids.contains(pod.uid())).forEach(trial::remove);

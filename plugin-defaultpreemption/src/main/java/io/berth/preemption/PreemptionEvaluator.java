@@ -96,7 +96,7 @@ public final class PreemptionEvaluator {
     ownRules = builder.ownRules;
     budgets = DisruptionBudgets.of(handle);
     preemptors = new PreemptorCheck(handle, services.room);
-    dryRun = new DryRun(handle, builder.args, budgets);
+    dryRun = new DryRun(handle, builder.args, budgets, services.avoidedNodes);
     comingRelease = new ComingRelease(handle, services.room, services.unreleased, services.rejectionKinds);
     terminationWait = new TerminationWait(handle, services.room, services.queueRules, services.held, plugin);
     lowestRanks = new LowestRanks(handle);

@@ -86,7 +86,7 @@ final class ModuleBoundariesTest {
           "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
           "scheduler")),
       entry("io.berth.services.internal.state", Set.of("conformance", "plugin-opsche", "plugin-queues", "scheduler", "whatif")),
-      entry("io.berth.services.internal.victims", Set.of("plugin-defaultpreemption", "plugin-queues", "whatif")),
+      entry("io.berth.services.internal.victims", Set.of("plugin-defaultpreemption", "plugin-opsche", "plugin-queues", "whatif")),
       entry("io.berth.services.internal.volumes", Set.of("plugin-opsche", "plugins-default")),
       entry("io.berth.services.internal.waiting", Set.of("app", "plugin-opsche", "plugin-queues", "scheduler", "whatif")));
 

@@ -137,6 +137,12 @@ public final class PlanSnapshot {
     return new PlanSnapshot(marked, pending, gangs, budgets, namespaceLabels, limits, gates);
   }
 
+  /** Returns a copy in which the movable pods of these nodes are pinned for this reason. Other pods may still move there. */
+  public PlanSnapshot pinning(Set<String> nodeNames, Pin reason) {
+    List<SnapshotNode> changed = nodes.stream().map(node -> nodeNames.contains(node.name()) ? node.pinning(reason) : node).toList();
+    return new PlanSnapshot(changed, pending, gangs, budgets, namespaceLabels, admittedNodes, gates);
+  }
+
   /**
    * Returns the ready pods of each workload whose ready pods are all movable. A plan that moves or evicts all pods of such a set causes an
    * outage. Computed anew for each call.

@@ -40,6 +40,14 @@ public final class SnapshotNode {
     return copy;
   }
 
+  /** Returns a copy whose movable pods are pinned for this reason. */
+  SnapshotNode pinning(Pin reason) {
+    List<SnapshotPod> pinned = pods.stream().map(pod -> pod.pin() == null ? pod.pinned(reason) : pod).toList();
+    var copy = new SnapshotNode(info, allocatable, pinned, devices, counters, undisrupted, localVolumes);
+    copy.awaitedBecause = awaitedBecause;
+    return copy;
+  }
+
   /** Returns whether the node is {@linkplain PlanSnapshot#keeping kept} for pending pods. */
   public boolean isAwaited() {
     return awaitedBecause != null;

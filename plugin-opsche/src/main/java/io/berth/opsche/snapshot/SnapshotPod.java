@@ -61,6 +61,13 @@ public final class SnapshotPod {
     return new SnapshotPod(info, replacement, pin, other, moveCost, readyPods, ordinal, nonPreemptible, devices, uncheckedVolumes);
   }
 
+  /** Returns a copy of a movable pod that is pinned for this reason. */
+  SnapshotPod pinned(Pin reason) {
+    var copy = new SnapshotPod(info, reason, devices);
+    copy.slots = slots;
+    return copy;
+  }
+
   /** Adds the pod's disks. To be called before the pod is part of a snapshot. */
   public void attach(Resources disks) {
     slots = ONE_POD.plus(disks);

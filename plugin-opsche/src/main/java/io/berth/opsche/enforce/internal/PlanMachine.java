@@ -68,6 +68,7 @@ final class PlanMachine implements Enforcer {
   private final UnreleasedPods unreleased;
   private final OpscheArgs args;
   private final Planner planner;
+  private final AvoidingPlanner avoidingPlanner;
   private final RunReporter reporter;
   private final PlannedFirst plannedFirst;
   private PlanState state = PlanState.IDLE;
@@ -83,6 +84,7 @@ final class PlanMachine implements Enforcer {
     this.unreleased = services.unreleased;
     this.args = args;
     this.planner = planner;
+    this.avoidingPlanner = new AvoidingPlanner(handle, planner, services);
     this.reporter = reporter;
     this.plannedFirst = new PlannedFirst(handle, services.customLimits, this::slots);
     services.precedence.openPlansWith(job -> current != null && current.openTo(job));
@@ -288,7 +290,7 @@ final class PlanMachine implements Enforcer {
     }
 
     void solve(Problem problem) {
-      planner.plan(problem, ended, () -> be(PlanState.SOLVING), () -> be(PlanState.VALIDATING))
+      avoidingPlanner.plan(problem, ended, () -> be(PlanState.SOLVING), () -> be(PlanState.VALIDATING))
           .thenAccept(result -> step(() -> solved(result)));
     }
 

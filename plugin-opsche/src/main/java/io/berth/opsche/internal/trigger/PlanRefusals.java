@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /** Records the planner's answers to waiting jobs, with the pods that a plan may not move. Nothing here affects a plan. */
 final class PlanRefusals {
   static final String SEARCHED = "searched";
-  private static final String POSTPONED = "postponed";
   private static final String TERMINATING = "terminating";
   private static final String YOUNG = "young";
   static final int LISTED_PODS = 20;
@@ -142,8 +141,8 @@ final class PlanRefusals {
 
   /** Answers a job for which no run can start now. That does not replace the answer of a run. */
   void postponed(PodInfo pod, String clause) {
-    answer(pod,
-        last(pod).filter(known -> !known.subject().equals(POSTPONED) && known.until() == null).orElse(withoutPlan(POSTPONED, clause)));
+    answer(pod, last(pod).filter(known -> !known.subject().equals(Refusals.POSTPONED) && known.until() == null)
+        .orElse(withoutPlan(Refusals.POSTPONED, clause)));
   }
 
   void failed(PodInfo pod, String clause) {

@@ -412,7 +412,7 @@ final class ReclaimAttempt {
       Choice other = choose(units, offer, rule, withoutBorrowers).choice();
       if (other != null && isWithinLimits(other) && (choice == null || other.price().isBelow(choice.price()))) {
         return found(other, rule, offer.firstEnd().isPresent(), borrowed, units,
-            some -> searchAgain(some, rule, withoutBorrowers).filter(this::isWithinLimits));
+            some -> searchAgain(other, some, rule, withoutBorrowers).filter(this::isWithinLimits));
       }
     }
     if (choice == null) {
@@ -424,7 +424,7 @@ final class ReclaimAttempt {
     BiFunction<Choice, List<PricedUnit>, Choice> packed =
         (cheapest, among) -> entitlement.preempts() ? cheapest : nearOtherServers(cheapest, among, rule, trials);
     return found(packed.apply(choice, units), rule, offer.firstEnd().isPresent() || !own.isEmpty(), BorrowedRoom.NONE, units,
-        some -> searchAgain(some, rule, trials).map(cheapest -> packed.apply(cheapest, some)).filter(this::isWithinLimits));
+        some -> searchAgain(choice, some, rule, trials).map(cheapest -> packed.apply(cheapest, some)).filter(this::isWithinLimits));
   }
 
   /** Jobs beyond the queue's quota may evict no long job, so they do not count as needing its GPUs. */
@@ -444,8 +444,12 @@ final class ReclaimAttempt {
     });
   }
 
-  private Optional<Choice> searchAgain(List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
-    return Optional.ofNullable(VictimSearch.find(givers.inventory, job.asWaiting(), units, rule, trials, steps.quarterOfRest()).choice());
+  private Optional<Choice> searchAgain(Choice earlier, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
+    return Optional.ofNullable(refine(earlier, units, rule, trials).choice());
+  }
+
+  private VictimSearch.Result refine(Choice earlier, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
+    return VictimSearch.refine(earlier, givers.inventory, job.asWaiting(), units, rule, trials, steps.quarterOfRest());
   }
 
   /**
@@ -498,7 +502,7 @@ final class ReclaimAttempt {
       return cheapest;
     }
     return new ServerNodes(packing, givers.inventory.snapshot(), job.head(), cheapest, queues.featureGates()).choose(units,
-        near -> VictimSearch.find(givers.inventory, job.asWaiting(), near, rule, trials, steps.quarterOfRest()),
+        near -> refine(cheapest, near, rule, trials),
         near -> getsSameAlternatives(near, cheapest));
   }
 

@@ -10,6 +10,9 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.services.internal.room.ShortcutCheck;
+import io.berth.services.internal.victims.Avoidance;
+import io.berth.services.internal.victims.AvoidedNodes;
+import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.victims.VictimPrice;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -18,6 +21,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,23 +95,57 @@ public final class VictimSearch {
     domains = findDomains();
   }
 
-  /** Returns the cheapest choice that it finds among the units. It changes nothing. */
+  /** Returns the cheapest choice that it finds among the units, if possible without the {@link AvoidedNodes}. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
-    Result cheapest = findAmong(inventory, job, units, rule, trials, steps);
-    // Victims on a node that rejects the job's pods would go in vain. Its free room stays open, so that no pod is evicted to avoid it.
-    Set<String> avoided = inventory.services.admissionFailures.avoidedBy(job.pods());
-    Predicate<PricedUnit> isElsewhere = unit -> Collections.disjoint(unit.nodes(), avoided);
-    Choice first = cheapest.choice;
-    if (first == null || first.placed().stream().map(PodInfo::nodeName).noneMatch(avoided::contains)
-        || first.units().stream().allMatch(isElsewhere)) {
-      return cheapest;
+    Result result = findCheapest(inventory, job, units, rule, trials, steps);
+    Choice usual = result.choice;
+    if (usual == null) {
+      return result;
     }
-    Result other = findAmong(inventory, job, units.stream().filter(isElsewhere).toList(), rule, trials, steps.quarterOfRest());
-    return other.choice != null && other.choice.price().lastResorts() <= first.price().lastResorts() ? other : cheapest;
+    for (Avoidance avoidance : inventory.services.avoidedNodes.after(usual.placed(), usual.victims(), inventory.snapshot)) {
+      Result elsewhere = findAvoiding(avoidance, inventory, job, units, rule, trials, steps.mostOfRest());
+      if (elsewhere.choice != null && avoidance.accepts(withBaseLoss(elsewhere.choice), withBaseLoss(usual))) {
+        return elsewhere;
+      }
+    }
+    return result;
   }
 
-  private static Result findAmong(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
+  private static VictimPrice withBaseLoss(Choice choice) {
+    return choice.price().withLoss(choice.units().stream()
+        .map(unit -> LostWork.of(unit.charge(), AvoidedNodes.BASE_LOSS, EvictionHarm.NONE.effect()))
+        .reduce(choice.fullLoss(), EvictionHarm::plus));
+  }
+
+  /**
+   * Searches for a variant of an earlier choice, without the {@link AvoidedNodes} that this choice does not need. Among a few units,
+   * {@link #find} could not see that another node helps, and would return to them.
+   */
+  public static Result refine(Choice earlier, Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
+      StepBudget steps) {
+    Avoidance all = inventory.services.avoidedNodes.of(earlier.placed(), inventory.snapshot);
+    Set<String> used = Set.copyOf(nodeNamesOf(earlier.placed()));
+    Set<String> hanging = new HashSet<>(all.hanging());
+    for (PricedUnit unit : earlier.units()) {
+      boolean helpsOnlyThere = all.hanging().containsAll(unit.nodes());
+      unit.nodes().stream().filter(node -> helpsOnlyThere || used.contains(node)).forEach(hanging::remove);
+    }
+    Set<String> rejecting = new HashSet<>(all.rejecting());
+    rejecting.removeAll(used);
+    return findAvoiding(new Avoidance(hanging, rejecting, false), inventory, job, units, rule, trials, steps);
+  }
+
+  private static Result findAvoiding(Avoidance avoidance, Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule,
+      Trials trials, StepBudget steps) {
+    if (avoidance.isEmpty()) {
+      return findCheapest(inventory, job, units, rule, trials, steps);
+    }
+    List<PricedUnit> ending = units.stream().filter(unit -> !avoidance.hanging().containsAll(unit.nodes())).toList();
+    return findCheapest(inventory, job, ending, rule, new AvoidingTrials(trials, avoidance), steps);
+  }
+
+  private static Result findCheapest(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
     Supplier<Result> once =
         () -> inventory.services.engine.runSearch("the search for the victims of " + job.name(), () -> {

@@ -34,6 +34,7 @@ import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
 import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.state.StoredState;
+import io.berth.services.internal.victims.AvoidedNodes;
 import io.berth.services.internal.waiting.Refusals;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,6 +55,7 @@ public final class SchedulerServices {
   public final RoomPrecedence precedence;
   public final RoomRetries retries;
   public final UnreleasedPods unreleased;
+  public final AvoidedNodes avoidedNodes;
   public final WaitAllowance waitAllowance;
   public final ShortcutCheck shortcutCheck;
   public final PodAges ages;
@@ -100,6 +102,7 @@ public final class SchedulerServices {
     precedence = tracker.precedence();
     retries = tracker.retries();
     unreleased = tracker.unreleased();
+    avoidedNodes = new AvoidedNodes(tracker, admissionFailures);
     waitAllowance = tracker.waitAllowance();
     shortcutCheck = held.shortcutCheck();
   }

@@ -165,6 +165,57 @@ final class RejectedPodsScenarioTest {
     assertThat(outcome.nodes("urgent")).containsExactly("n0", "n0", "n1", "n1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"GpuCluster", "GpuPacking"})
+  void aPreemptionUsesTheRejectingNodeIfTheOtherLosesFarMore(String plugin) throws IOException {
+    GpuStory story = nodes(2).withOnly(plugin).withArg("Backfill", "lostMemberHold: 0s")
+        .at("0s", job("dear", "team", 8).on("n1").priority("best-effort")).step("3h", BREAK + ", count: 1")
+        .at("3h2m", job("urgent", "team", 8).priority("urgent")).at("3h2m3s", job("cheap", "team", 8).on("n0").priority("best-effort"));
+    GpuOutcome outcome = play(story, "3h10m");
+
+    assertThat(outcome.starts("cheap")).containsExactly(182);
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n0");
+    assertThat(outcome.minutes("preempted", "dear")).isEmpty();
+  }
+
+  @Test
+  void aGangThatSpansTheRejectingNodeGoesForItsRoomOnTheOther() throws IOException {
+    GpuStory story = nodes(2).withArg("Backfill", "lostMemberHold: 0s").at("0s", job("fixed", "team", 5).on("n1").priority("urgent"))
+        .step("1m", BREAK + ", count: 1").at("2m", job("urgent", "team", 3).priority("urgent").preferring("n0"))
+        .step("1m", "cordon: n1").step("2m2s", "uncordon: n1")
+        .at("2m3s", job("cheap", "team", 5).on("n0").priority("train")).at("2m4s", job("pair", "team", 3).gang(2).priority("train"));
+    GpuOutcome outcome = play(story, "10m");
+
+    assertThat(outcome.nodes("pair")).contains("n0", "n1");
+    assertThat(outcome.nodes("urgent")).containsExactly("n0", "n1");
+    assertThat(outcome.minutes("preempted", "cheap")).isEmpty();
+  }
+
+  @Test
+  void aReclaimingReplicaDoesNotFollowOtherServersToTheRejectingNode() throws IOException {
+    GpuStory story = nodes(2).queue("borrower", 0, -1, "reclaimMinRuntime: 0s")
+        .at("0s", deployment("resident", "team", 4).on("n0"), job("others", "borrower", 4).pods(2).on("n1"))
+        .step("1m", BREAK).at("2m", deployment("serve", "team", 4)).apply("2m5s", deployment("serve", "team", 4).pods(0))
+        .step("2m10s", "repair: n0").at("2m20s", job("cheap", "borrower", 4).on("n0")).apply("3m", deployment("serve", "team", 4));
+    GpuOutcome outcome = play(story, "10m");
+
+    assertThat(outcome.starts("cheap")).startsWith(2);
+    assertThat(outcome.nodes("serve")).startsWith("n0").endsWith("n1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n0, n1", "n1, n0"})
+  void aPlanFreesAnotherNodeForAPendingPod(String broken, String healthy) throws IOException {
+    GpuStory story = nodes(2).withOnly("GpuPacking").withPlans().step("0s", "cordon: " + broken).at("1s", deployment("first", "team", 4))
+        .step("1m", "uncordon: " + broken).step("1m", "cordon: " + healthy)
+        .step("1m", "break: " + broken + ", fault: refusesPods, count: 1")
+        .at("2m", job("whole", "team", 8)).at("2m3s", deployment("second", "team", 4)).step("2m5s", "uncordon: " + healthy);
+    GpuOutcome outcome = play(story, "6m");
+
+    assertThat(outcome.nodes("second")).containsExactly(broken);
+    assertThat(outcome.nodes("whole")).containsExactly(broken, healthy);
+  }
+
   @Test
   void aPreemptionUsesTheRejectingNodeIfNoOtherHelps() throws IOException {
     GpuStory story = nodes(1).queue("borrower", 0).step("1m", BREAK + ", count: 1").at("2m", job("urgent", "team", 8))

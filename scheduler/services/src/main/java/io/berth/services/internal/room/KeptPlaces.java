@@ -13,8 +13,12 @@ import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
@@ -25,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The places that a gang keeps after it has lost one of the nodes for which it has evicted, or a {@linkplain FurtherLosses
- * further member}. They stay held until its next search has answered, so that the search finds them free.
+ * further member}. A node on which its victim hangs is lost too. The places stay held until the gang's next search has answered, so that
+ * the search finds them free.
  *
  * <p>For example, a gang has emptied 16 nodes, and one of them fails. Without this hold, the victims would start again on the other 15 in
  * the same second, and would then be protected. With it, the gang evicts on one more node.
@@ -37,8 +42,12 @@ final class KeptPlaces {
   /** A gang that awaits a replacement keeps its places while its victims stop, if they do so within this time. */
   private static final Duration LONGEST_FOR_REPLACEMENT = Duration.ofMinutes(15);
 
+  /** A plan counts a grace period from the eviction, and so times out a little before the watch shows that its victim hangs. */
+  private static final Duration LAG_OF_WATCH = Duration.ofSeconds(5);
+
   private final RoomTracker room;
   private final Handle handle;
+  private final OpenReservation lost;
   private final List<PodInfo> members;
   private final Set<String> uids;
   private final @Nullable PodGroupState gang;
@@ -47,8 +56,34 @@ final class KeptPlaces {
   private final JobRoom hold;
   private boolean hasSearched;
 
-  /** Holds the places that the members of an abandoned request still fit. */
+  /** Holds the places that are free for the gangs of an abandoned request, if one of its victims hangs. A gang that backs off gets none. */
+  static void keepIfVictimHangs(RoomTracker room, Handle handle, OpenReservation lost) {
+    Instant by = handle.timers().now().plus(lost.managedBy == ManagedBy.PLUGIN ? LAG_OF_WATCH : Duration.ZERO);
+    Predicate<PodInfo> hangs = pod -> Stream.ofNullable(LivePods.latest(handle, pod)).anyMatch(seen -> !room.hangsAt(seen).isAfter(by));
+    boolean hasHangingVictim = lost.leaving().stream().filter(lost::evicts).anyMatch(hangs);
+    if (!hasHangingVictim || handle.planning().isClosed() || !EnginePlanning.canBeginTrial(handle)) {
+      return;
+    }
+    List<PodInfo> gone = lost.leaving().stream().filter(pod -> LivePods.isGoing(handle, pod) && !hangs.test(pod)).toList();
+    Map<PodGroupState, List<PodInfo>> placesByGang = new LinkedHashMap<>();
+    for (RoomRequest.Placement placement : lost.request().placements()) {
+      PodGroupState gang = placement.standIn() ? null : handle.podGroups().of(placement.pod());
+      if (gang != null && !gang.hasMinimum()) {
+        placesByGang.computeIfAbsent(gang, _ -> new ArrayList<>()).add(placement.pod().withNodeName(placement.node()));
+      }
+    }
+    for (List<PodInfo> places : placesByGang.values()) {
+      if (places.stream().noneMatch(pod -> LivePods.isGoing(handle, pod) || room.isPlaced(pod) || room.isStopped(pod))) {
+        room.keepPlaces(handle, lost, places, gone);
+      }
+    }
+  }
+
+  /** Holds the places that the members of an abandoned request still fit, unless its end has done so for a hanging victim. */
   static void keep(RoomTracker room, Handle handle, OpenReservation lost, List<PodInfo> places, List<PodInfo> leaving) {
+    if (room.keptPlaces.stream().anyMatch(other -> other.lost.equals(lost) && places.stream().anyMatch(other::isFor))) {
+      return;
+    }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).without(leaving);
     KeptPlaces kept = view.<Optional<KeptPlaces>>trial(handle, trial -> {
       List<PodInfo> fitting = places.stream().filter(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess()).toList();
@@ -62,8 +97,10 @@ final class KeptPlaces {
   private KeptPlaces(RoomTracker room, Handle handle, OpenReservation lost, List<PodInfo> places, List<PodInfo> leaving) {
     this.room = room;
     this.handle = handle;
-    members = lost.request().placements().stream().map(RoomRequest.Placement::pod).toList();
-    gang = handle.podGroups().of(members.get(0));
+    this.lost = lost;
+    gang = handle.podGroups().of(places.get(0));
+    members = lost.request().placements().stream().map(RoomRequest.Placement::pod)
+        .filter(pod -> lost.managedBy != ManagedBy.PLUGIN || Objects.equals(gang, handle.podGroups().of(pod))).toList();
     uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     alarm = new Alarm(handle, this::review);
     // A victim that was taken back before its binding still exists, but has left its node and will not end.
@@ -123,7 +160,7 @@ final class KeptPlaces {
     }
     hasSearched &= !lacksMembers();
     Stream<PodInfo> asking = Stream.concat(members.stream(), gang == null ? Stream.empty() : gang.missingCore().stream());
-    boolean isRefused = hasSearched && asking.noneMatch(this::mayYetWin);
+    boolean isRefused = hasSearched && !awaitsNextPlan() && asking.noneMatch(this::mayYetWin);
     return isRefused || !handle.timers().now().isBefore(expiry) ? "the gang has found no further node" : null;
   }
 
@@ -132,5 +169,12 @@ final class KeptPlaces {
     return refusals.awaitsAnswer(member) || room.queueRules().haveYetToRefuse(member)
         || refusals.lastAnswers(member, Remedy.RECLAIM, Remedy.PREEMPTION, Remedy.PREEMPTION_CHECK).stream()
             .anyMatch(refusal -> refusal.until() != null && refusal.until().isBefore(expiry));
+  }
+
+  /** After the time-out of the gang's plan, the next run begins only after a pause. */
+  private boolean awaitsNextPlan() {
+    return lost.managedBy == ManagedBy.PLUGIN
+        && members.stream().flatMap(pod -> room.parts().refusals().lastAnswers(pod, Remedy.PLAN).stream())
+            .allMatch(answer -> answer.subject().equals(Refusals.POSTPONED));
   }
 }

@@ -512,6 +512,9 @@ final class OpenReservation implements Reservation {
   private void ended() {
     alarm.cancel();
     room.ended(this);
+    if (end == State.ABANDONED && hasEvicted() && !futility.isExcused()) {
+      KeptPlaces.keepIfVictimHangs(room, handle, this);
+    }
     notify(each -> each.ended(this));
     if (end == State.ABANDONED && request.isAllOrNothing()) {
       List<PodInfo> winners = request.placements().stream().map(RoomRequest.Placement::pod).toList();

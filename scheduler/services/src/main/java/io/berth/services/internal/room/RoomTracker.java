@@ -218,6 +218,16 @@ public final class RoomTracker implements RoomEvents, RoomControl {
     return pod.terminating() && !isLeaving(pod);
   }
 
+  /** Returns the hanging pods that a scheduler or the Eviction API has evicted. */
+  public List<PodInfo> hangingVictims() {
+    return victims.onNodes().filter(pod -> hangs(pod) && Evictor.isEvicted(pod)).toList();
+  }
+
+  /** Returns whether evictions have failed to help the pod's workload since it last started. */
+  public boolean hasEvictedInVain(PodInfo pod) {
+    return winnerBrake.hasEvictedInVain(pod);
+  }
+
   /** Returns a handle of the profile with this scheduler name, or of any profile for another name. */
   public Handle profileOf(String schedulerName) {
     return profiles.apply(schedulerName);

@@ -109,6 +109,11 @@ final class WinnerBrake {
     return inForce(pod) != null;
   }
 
+  boolean hasEvictedInVain(PodInfo pod) {
+    Failures failures = find(pod);
+    return failures != null && failures.rounds > 0 && !failures.until.plus(MEMORY).isBefore(now());
+  }
+
   private @Nullable Failures inForce(PodInfo pod) {
     Failures failures = find(pod);
     return failures != null && now().isBefore(failures.until) ? failures : null;

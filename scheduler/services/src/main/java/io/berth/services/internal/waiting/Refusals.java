@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Recording an answer wakes no pod. The engine listens, and publishes a changed reason without a cycle.
  */
 public final class Refusals {
+  /** The subject of an answer that only says that the search cannot start now. */
+  public static final String POSTPONED = "postponed";
+
   private final Predicate<PodInfo> isWaiting;
   private final PodGroups groups;
   private final Map<String, Answers> byUid = new HashMap<>();
