@@ -10,7 +10,9 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Profile;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -47,6 +49,7 @@ final class VanishedPodsTest {
   private final List<String> nodeEvents = new ArrayList<>();
   private CompletableFuture<Boolean> answers = CompletableFuture.completedFuture(true);
   private @Nullable Scheduler scheduler;
+  private boolean watchesFailedPods;
   private int pods;
 
   private static final class FirstNodes implements ScorePlugin {
@@ -79,6 +82,11 @@ final class VanishedPodsTest {
       }
 
       @Override
+      public Watch watchPodsExcept(List<String> phases, EventSink<Pod> sink) {
+        return super.watchPodsExcept(watchesFailedPods ? List.of() : phases, sink);
+      }
+
+      @Override
       public void event(ObjectRef<?> regarding, EventNote note) {
         nodeEvents.add(regarding.kind().kind() + " " + regarding.name() + " " + note.reason() + ": " + note.note());
       }
@@ -105,6 +113,10 @@ final class VanishedPodsTest {
 
   private PodFixture replicaOf(String owner) {
     return pod("p" + pods++).cpu("10m").ownerReference("apps/v1", "ReplicaSet", owner);
+  }
+
+  private PodFixture statefulPod() {
+    return pod("p" + pods++).cpu("10m").ownerReference("apps/v1", "StatefulSet", "db");
   }
 
   private Pod place(PodFixture pod) {
@@ -198,13 +210,64 @@ final class VanishedPodsTest {
   void podsThatCannotBeReadCountFromTheSecondOn() {
     start(packing());
     for (int i = 0; i < 2; i++) {
-      Pod pod = place(replica());
+      Pod pod = place(statefulPod());
       assertThat(pod.getSpec().getNodeName()).isEqualTo("n1");
       cluster.remove(pod);
       pass(Duration.ofSeconds(1));
     }
 
+    assertThat(nodeOf(statefulPod())).isEqualTo("n2");
+  }
+
+  @Test
+  void forceDeletedReplicasLeaveNoTrace() {
+    start(packing());
+    for (int i = 0; i < 2; i++) {
+      cluster.remove(place(replica()));
+      pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(nodeOf(replica())).isEqualTo("n1");
+    assertThat(nodeEvents).isEmpty();
+  }
+
+  @Test
+  void podsThatAreEvictedWithoutAGracePeriodAreNotRead() {
+    start(packing());
+    for (int i = 0; i < 2; i++) {
+      cluster.evict(ObjectRef.of(ResourceKind.PODS, place(statefulPod())), 0L);
+      pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(cluster.list(ResourceKind.PODS)).isEmpty();
+    assertThat(nodeOf(statefulPod())).isEqualTo("n1");
+    assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void aRejectionThatArrivesAsAnUpdateCountsAtOnceWithoutARead() {
+    watchesFailedPods = true;
+    start(packing());
+    Pod pod = place(statefulPod());
+    setStatus(pod, "Failed", "UnexpectedAdmissionError");
+    cluster.remove(pod);
+    pass(Duration.ofSeconds(1));
+
+    assertThat(nodeOf(statefulPod())).isEqualTo("n2");
+    assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void replicasThatOneFaultRejectsCountAsOneFailure() {
+    start(packing());
+    for (Pod pod : List.of(place(replica()), place(replica()), place(replica()), place(replica()))) {
+      setStatus(pod, "Failed", "UnexpectedAdmissionError");
+      pass(Duration.ofSeconds(1));
+    }
     assertThat(nodeOf(replica())).isEqualTo("n2");
+
+    pass(Duration.ofMinutes(5));
+    assertThat(nodeOf(replica())).isEqualTo("n1");
   }
 
   @Test

@@ -128,6 +128,17 @@ final class RejectedPodsScenarioTest {
     assertThat(outcome.nodes("gang")).hasSize(3).doesNotContain("n0");
   }
 
+  @Test
+  void aRejectedMemberPassesATurnLikeAnyLostMember() throws IOException {
+    GpuStory story = nodes(3).at("0s", job("train", "team", 8).gang(2).preferring("n0", "n1")).at("1m", job("big", "team", 8).gang(3))
+        .step("30m", BREAK).step("30m", "finish: pod/train-0-*, exitCode: 1");
+    GpuOutcome outcome = play(story, "35m");
+
+    assertThat(outcome.report().get("timeline"))
+        .anyMatch(entry -> entry.get("what").asString().equals("roomHeld") && entry.get("seconds").asInt() < 1800);
+    assertThat(outcome.nodes("train")).endsWith("n0", "n2");
+  }
+
   /** The job is rejected by n0 while n1 is full. During its back-off, n0 fills with a pod that is the cheaper victim. */
   private static GpuStory bothNodesFill(GpuStory story, String victims, Work urgent, int members) {
     return story.at("0s", job("dear", victims, 8).on("n1").priority("train")).step("1m", BREAK + ", count: " + members)

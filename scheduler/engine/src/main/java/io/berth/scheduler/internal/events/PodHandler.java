@@ -7,6 +7,7 @@ import io.berth.objects.internal.RequestInputs;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,10 +61,12 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       return;
     }
     if (known != null && isReplaced(known, pod)) {
+      vanished.removed(known, null);
       remove(known, true);
       known = null;
     }
     if (pod.terminal()) {
+      Optional.ofNullable(known).ifPresent(before -> vanished.removed(before, pod));
       pods.ended(pod.key(), pod);
       if (known != null) {
         remove(known, false);
@@ -99,7 +102,9 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       return; // gone before
     }
     PodInfo state = last == known.pod() || finalStateUnknown ? known : read(last, known);
-    remove(state == null || state.terminal() ? known : state, finalStateUnknown);
+    PodInfo before = state == null || state.terminal() ? known : state;
+    vanished.removed(before, state != null && state.terminal() ? state : null);
+    remove(before, finalStateUnknown);
   }
 
   private void put(PodInfo pod) {
@@ -111,7 +116,6 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
 
   private void remove(PodInfo pod, boolean finalStateUnknown) {
     PodInfo known = pods.get(pod.key());
-    vanished.removed(pod);
     pods.remove(pod);
     resizes.changed(known, null);
     if (store != null) {

@@ -6,9 +6,11 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.services.internal.base.AdmissionFailures.Finding;
 import io.berth.services.internal.base.AdmissionFailures;
@@ -75,18 +77,34 @@ public final class VanishedPods {
     }
   }
 
-  /** Is called with the last state in which the pod had not ended. */
-  void removed(PodInfo pod) {
-    boolean mayBeRejected = !pod.nodeName().isEmpty() && !isAdmitted(pod) && !pod.terminating();
-    if (!mayBeRejected || !isFollowed.test(pod) || cache.node(pod.nodeName()) == null || !failures.suspect(pod)) {
+  /**
+   * Is called with the last state in which the pod had not ended.
+   *
+   * @param ended the pod's final state, if the watch has reported it
+   */
+  void removed(PodInfo pod, @Nullable PodInfo ended) {
+    if (!mayBeRejected(pod) || !isFollowed.test(pod) || cache.node(pod.nodeName()) == null || !failures.suspect(pod)) {
       return;
     }
-    if (toRead.size() < MOST_WAITING_READS) {
+    if (ended != null) {
+      conclude(pod, ended.pod());
+    } else if (toRead.size() < MOST_WAITING_READS) {
       toRead.add(pod);
       readNext();
     } else {
       conclude(pod, null);
     }
+  }
+
+  /** A victim without a grace period may vanish without a deletion timestamp, but it has the condition. */
+  private static boolean mayBeRejected(PodInfo pod) {
+    return !pod.nodeName().isEmpty() && !isAdmitted(pod) && !pod.terminating()
+        && PodConditions.ifTrue(pod.pod(), "DisruptionTarget").isEmpty();
+  }
+
+  /** These controllers never delete a failed pod, so a pod of theirs that no longer exists was deleted by another client. */
+  private static boolean keepsFailedPods(PodInfo pod) {
+    return OwnerReferences.hasControllerOfKind(pod.pod(), "Job") || OwnerReferences.hasControllerOfKind(pod.pod(), "ReplicaSet");
   }
 
   /** A kubelet sets the start time with its first status, before it pulls any image. */
@@ -100,7 +118,11 @@ public final class VanishedPods {
       readsInFlight++;
       cluster.get(ObjectRef.of(ResourceKind.PODS, pod.pod())).thenAcceptAsync(outcome -> {
         readsInFlight--;
-        conclude(pod, outcome instanceof WriteOutcome.Done<Pod>(Pod found) ? found : null);
+        if (outcome instanceof WriteOutcome.NotFound<Pod> && keepsFailedPods(pod)) {
+          failures.conclude(pod, Finding.NOT_REJECTED);
+        } else {
+          conclude(pod, outcome instanceof WriteOutcome.Done<Pod>(Pod found) ? found : null);
+        }
         readNext();
       }, thread);
     }

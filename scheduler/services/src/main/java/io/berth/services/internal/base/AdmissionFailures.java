@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A controller's nodes are avoided for five minutes after its first failure. Each further failure doubles that period, up to an hour,
  * and renews it for all of them: a Job would otherwise forget its first bad node while it meets the next ones. A Job's period begins after
- * its longest back-off, since it has no new pod before that.
+ * its longest back-off, since it has no new pod before that. Pods that were bound to a node before its failure count as one failure, or
+ * a short fault that hits eight replicas would last an hour.
  *
  * <p>The watch shows only that a pod has vanished, and its replacement may arrive before a read has shown why. So the node is a
  * <i>suspect</i> meanwhile, and is avoided too. If the read shows nothing, as when a StatefulSet has already deleted the pod, only a second
@@ -60,6 +61,8 @@ public final class AdmissionFailures {
     boolean isSuspect;
     boolean hasFailed;
     boolean wasUnknown;
+    /** True if a pod has been bound to the node since its last failure. */
+    boolean isRetried;
     /** The UID of the last pod that was bound to the node since. An earlier sibling's start proves nothing. */
     String retry = "";
   }
@@ -110,8 +113,9 @@ public final class AdmissionFailures {
     };
     mark.isSuspect = false;
     mark.wasUnknown |= finding == Finding.UNKNOWN;
-    if (counts) {
+    if (counts && (!mark.hasFailed || mark.isRetried)) {
       mark.hasFailed = true;
+      mark.isRetried = false;
       history.until = endOf(history.period, pod);
       Duration doubled = history.period.multipliedBy(2);
       history.period = doubled.compareTo(LONGEST_PERIOD) < 0 ? doubled : LONGEST_PERIOD;
@@ -128,6 +132,7 @@ public final class AdmissionFailures {
     Mark mark = markOf(pod);
     if (mark != null) {
       mark.retry = pod.uid();
+      mark.isRetried = true;
     }
   }
 
