@@ -4,9 +4,11 @@
 #   source "$here/upstream/hollow-cluster.sh"
 #   start_cluster [FLAG...]            etcd, kube-apiserver with these flags, and kube-controller-manager
 #   start_node NUMBER [FLAG...]        the node nNUMBER in the zone zNUMBER, with flags of hollow-kubelet; returns when it is ready
+#   launch_node NUMBER [FLAG...], await_node NUMBER   the two halves of that, to start many nodes at once
 #   start_scheduler berth|kube-scheduler [FLAG...]   with the rights of system:kube-scheduler; returns when it is ready
 #
-# All three take feature gates from $gates. Clients use $KUBECONFIG, or 127.0.0.1:$PORT with $TOKEN. Logs are in $folder.
+# They take feature gates from $gates. Clients use $KUBECONFIG, or 127.0.0.1:$PORT with $TOKEN. Logs are in $folder.
+# A node reads the faults of its devices from $folder/nNUMBER/faults.json (see cmd/hollow-kubelet/faults.go).
 # Sourcing starts the script again, with its arguments, in a network namespace that has only loopback, so nothing can be downloaded later.
 # A user other than root needs user namespaces. Everything stops when the script exits.
 if [ -z "${HOLLOW_CLUSTER_USER:-}" ]; then
@@ -44,6 +46,7 @@ start_cluster() {
 }
 
 # The kubelet sees neither the host's logs, sockets and kernel messages, nor does it have root's rights there. Its state is in memory.
+# The first argument is the folder with its faults.
 run_kubelet() {
   set -e
   mount -n -t tmpfs none /var/log
@@ -52,9 +55,12 @@ run_kubelet() {
   touch /run/hollow-kubelet
   mount -n --bind "$BIN_DIR/hollow-kubelet" /run/hollow-kubelet
   install -m 644 "$KUBECONFIG" /run/kubeconfig
+  mkdir /run/input
+  mount -n --bind "$1" /run/input
   local user=()
   [ "$HOLLOW_CLUSTER_USER" != 0 ] || user=(--reuid 65534 --regid 65534 --clear-groups)
-  exec setpriv "${user[@]}" --bounding-set -all env -i /run/hollow-kubelet -kubeconfig /run/kubeconfig -root /run/kubelet "$@"
+  exec setpriv "${user[@]}" --bounding-set -all env -i /run/hollow-kubelet -kubeconfig /run/kubeconfig -root /run/kubelet \
+    -faults /run/input/faults.json "${@:2}"
 }
 export -f run_kubelet
 
@@ -64,13 +70,21 @@ is_node_ready() {
     [[ $node == *KubeletReady* && $node != *node.kubernetes.io/not-ready* ]]
 }
 
-start_node() {
+launch_node() {
   local address=192.0.2.$((10 + $1))
   ip address add "$address/32" dev lo
-  unshare --mount "$BASH" -c 'run_kubelet "$@"' kubelet -name "n$1" -ip "$address" -labels "topology.kubernetes.io/zone=z$1" \
-    -feature-gates "$gates" "${@:2}" > "$folder/n$1.log" 2>&1 < /dev/null &
+  install -d -m 755 "$folder/n$1"
+  echo '{}' | install -m 644 /dev/stdin "$folder/n$1/faults.json"
+  unshare --mount "$BASH" -c 'run_kubelet "$@"' kubelet "$folder/n$1" -name "n$1" -ip "$address" \
+    -labels "topology.kubernetes.io/zone=z$1" -feature-gates "$gates" "${@:2}" > "$folder/n$1.log" 2>&1 < /dev/null &
   children+=($!)
-  await "the node n$1" is_node_ready "n$1"
+}
+
+await_node() { await "the node n$1" is_node_ready "n$1"; }
+
+start_node() {
+  launch_node "$@"
+  await_node "$1"
 }
 
 start_scheduler() {

@@ -2,15 +2,18 @@ package main
 
 import (
 	"cmp"
+	"os"
 	"sync"
 
 	cadvisorapi "github.com/google/cadvisor/lib/model"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/klog/v2"
 	cadvisortest "k8s.io/kubernetes/pkg/kubelet/cadvisor/testing"
 	"k8s.io/kubernetes/pkg/kubelet/cm"
+	"k8s.io/kubernetes/pkg/kubelet/cm/dra"
 )
 
 // machine reports the CPUs and memory that the flags ask for.
@@ -20,19 +23,22 @@ func (*machine) MachineInfo(klog.Logger) (*cadvisorapi.MachineInfo, error) {
 	return &cadvisorapi.MachineInfo{NumCores: *cpus, MemoryCapacity: *gib << 30}, nil
 }
 
-// containerManager is upstream's stub with GPUs, ephemeral storage and cgroups for pods.
+// containerManager is upstream's stub with devices, ephemeral storage and cgroups for pods.
 type containerManager struct {
 	cm.ContainerManager
 	pods *podCgroups
 }
 
-func newContainerManager() containerManager {
-	devices := v1.ResourceList{}
+func newContainerManager(client kubernetes.Interface) containerManager {
+	plainGPUs := v1.ResourceList{}
 	if *gpus > 0 {
-		devices["nvidia.com/gpu"] = *resource.NewQuantity(*gpus, resource.DecimalSI)
+		plainGPUs[plainGPU] = *resource.NewQuantity(*gpus, resource.DecimalSI)
 	}
-	stub := cm.NewStubContainerManagerWithDevicePluginResource(devices)
-	return containerManager{stub, &podCgroups{PodContainerManager: stub.NewPodContainerManager(), byPod: map[types.UID]*cm.ResourceConfig{}}}
+	stub := cm.NewStubContainerManagerWithDevicePluginResource(plainGPUs)
+	check(os.MkdirAll(*root, 0o750))
+	managers := deviceManagers{stub, must(dra.NewManager(klog.Background(), client, *root))}
+	cgroups := &podCgroups{PodContainerManager: stub.NewPodContainerManager(), byPod: map[types.UID]*cm.ResourceConfig{}}
+	return containerManager{managers, cgroups}
 }
 
 func (m containerManager) NewPodContainerManager() cm.PodContainerManager { return m.pods }

@@ -14,6 +14,7 @@ import (
 // everything else takes no time. A container whose name starts with "init" exits with 0 at once.
 const (
 	runTime      = "hollow/run"      // until the container exits with 0
+	crashTime    = "hollow/crash"    // until the container exits with 1
 	stopTime     = "hollow/stop"     // from SIGTERM until the container exits
 	resizeTime   = "hollow/resize"   // for a change of the container's resources
 	teardownTime = "hollow/teardown" // for stopping the pod's sandbox
@@ -48,6 +49,8 @@ func (r runtime) StartContainer(ctx context.Context, id string) error {
 		r.exit(id, 0)
 	} else if duration := r.containerTime(id, runTime); duration > 0 {
 		time.AfterFunc(duration, func() { r.exit(id, 0) })
+	} else if duration := r.containerTime(id, crashTime); duration > 0 {
+		time.AfterFunc(duration, func() { r.exit(id, 1) })
 	}
 	return nil
 }
