@@ -96,9 +96,21 @@ final class NodeFaultsScenarioTest {
   void aHangingPodEndsWithTheRepair() {
     broken(NodeFault.neverEndsPods()).arrives(pod("a").cpu("1")).after(ofSeconds(5))
         .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(600))
-        .then(stage -> assertThat(status(stage, "a").getPhase()).isEqualTo("Running"))
+        .then(stage -> {
+          assertThat(status(stage, "a").getPhase()).isEqualTo("Running");
+          assertThat(container(stage).getState().getTerminated().getReason()).isEqualTo("Error");
+          assertThat(conditions(stage)).contains("PodReadyToStartContainers=False", "Ready=False");
+        })
         .when("n1 is repaired", stage -> stage.repairNode("n1"))
         .then(stage -> assertThat(stored(stage, "a")).isNull()).run();
+  }
+
+  @Test
+  void aPodThatIsDeletedInItsBackOffKeepsTheExitCodeOfItsCrash() {
+    broken(NodeFault.neverEndsPods()).arrives(pod("a").cpu("1").annotation("berth.io/simulated-crash-after", "100s"))
+        .after(ofSeconds(600))
+        .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(60))
+        .then(stage -> assertThat(container(stage).getState().getTerminated().getExitCode()).isEqualTo(1)).run();
   }
 
   /** The pod starts at 1 s. It crashes at 101, 202, 313, 434 and 575 s, and then backs off for 80 s. */

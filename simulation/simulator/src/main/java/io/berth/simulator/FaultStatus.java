@@ -18,12 +18,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statuses of pods whose containers do not start, or crash. Pure. A method that may return null does so if the pod has that status.
+ * The statuses of pods whose containers do not start or crash, and of pods that never end. Pure. A method that may return null does so if
+ * the pod has that status.
  *
  * <p>Source: pkg/kubelet (kubelet_pods.go, status/generate.go), v1.38.0.
  */
 final class FaultStatus {
-  private static final int CRASH_EXIT_CODE = 1;
+  static final int CRASH_EXIT_CODE = 1;
 
   private FaultStatus() {}
 
@@ -71,6 +72,17 @@ final class FaultStatus {
   static PodStatus failed(Pod pod, ContainerState terminated, Instant now) {
     PodStatus status = KubeletStatus.ended(pod, CRASH_EXIT_CODE, now);
     status.getContainerStatuses().forEach(container -> container.setState(terminated));
+    return status;
+  }
+
+  /** The containers and the sandbox have stopped. But a kubelet reports no final phase until it has unprepared the pod's devices. */
+  static @Nullable PodStatus hanging(Pod pod, int exitCode, Instant now) {
+    PodCondition sandbox = PodRules.condition(pod, KubeletStatus.SANDBOX);
+    if (sandbox != null && "False".equals(sandbox.getStatus())) {
+      return null;
+    }
+    PodStatus status = KubeletStatus.ended(pod, exitCode, now);
+    status.setPhase(pod.getStatus().getPhase());
     return status;
   }
 

@@ -381,16 +381,17 @@ final class KubeletSession {
     if (isPositive(left)) {
       return new Next.After(left);
     }
+    OptionalInt ofContainers = isRunning(pod) ? StopExitCodes.of(pod) : OptionalInt.empty();
+    int exitCode = run.isDown() ? FaultStatus.CRASH_EXIT_CODE : ofContainers.orElseGet(() -> environment.exitCode(pod));
     if (faults.neverEndsPods(PodRules.nodeName(pod))) {
       if (!run.hanging) {
         run.hanging = true;
         environment.report(pod, Incident.HANGING, "");
       }
       waitFor(PodRules.nodeName(pod), run.key);
-      return Next.DONE;
+      PodStatus hanging = isRunning(pod) ? FaultStatus.hanging(pod, exitCode, timers.now()) : null;
+      return hanging == null ? Next.DONE : write(pod, hanging);
     }
-    OptionalInt ofContainers = isRunning(pod) && !run.isDown() ? StopExitCodes.of(pod) : OptionalInt.empty();
-    int exitCode = ofContainers.orElseGet(() -> environment.exitCode(pod));
     return write(pod, KubeletStatus.ended(pod, exitCode, timers.now()));
   }
 

@@ -131,6 +131,7 @@ final class KubeletStatus {
     for (String type : List.of("ContainersReady", "Ready")) {
       conditions = PodRules.withCondition(conditions, condition(type, "False", failed ? "PodFailed" : "PodCompleted"), text(now));
     }
+    conditions = PodRules.withCondition(conditions, condition(SANDBOX, "False", "PodSandboxNotReady"), text(now));
     status.setConditions(List.copyOf(conditions));
     status.setContainerStatuses(PodRules.exited(pod, exitCode, text(now)));
     return status;

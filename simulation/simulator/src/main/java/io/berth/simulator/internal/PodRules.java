@@ -88,7 +88,8 @@ public final class PodRules {
 
   /** Returns the statuses of the pod's containers after they have all exited with this code. */
   public static List<ContainerStatus> exited(Pod pod, int exitCode, String now) {
-    ContainerState state = new ContainerStateBuilder().withNewTerminated().withExitCode(exitCode).withFinishedAt(now).endTerminated().build();
+    ContainerState state = new ContainerStateBuilder().withNewTerminated().withExitCode(exitCode)
+        .withReason(exitCode == 0 ? "Completed" : "Error").withFinishedAt(now).endTerminated().build();
     List<ContainerStatus> statuses = new ArrayList<>();
     for (Container container : pod.getSpec().getContainers()) {
       ContainerStatus status = pod.getStatus().getContainerStatuses().stream()
