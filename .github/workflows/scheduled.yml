@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, packaging, versions, features, faults, controllers,
-          quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, image]
+          quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, drivers, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
@@ -34,7 +34,7 @@ jobs:
         with:
           version: v4.3.3
       - run: sudo apt-get update # promtool comes from the package lists
-      - if: matrix.job == 'e2e' || matrix.job == 'kubelet' # the nodes run in user namespaces, which Ubuntu restricts
+      - if: matrix.job == 'e2e' || matrix.job == 'kubelet' || matrix.job == 'drivers' # Ubuntu restricts the nodes' user namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - if: matrix.job != 'image'
         run: .ci/scheduled ${{ matrix.job }}

@@ -2,57 +2,73 @@
 import argparse
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import dataclass
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
+import driver_stories
 import real
-import simulated
-from stories import GROUPS
+from driver_player import DriverPlayer
+from driver_story import DriverStory
+from schedulers import Schedulers
+from stories import EVICTIONS, RESIZES
 from story import Story
 
 ROOT = Path(__file__).resolve().parents[3]
-# Longer than the timers of each group's profile, and than a Job's first backoffs.
-QUIET_AT_END = {'resizes': 20, 'evictions': 60}
+
+
+@dataclass
+class Group:
+    stories: list
+    config: str | None
+    quiet_at_end: int  # in seconds; longer than the timers of the profile, and than a Job's first backoffs
+    story: type = Story
+    player: type = real.Player
+
+
+GROUPS = {
+    'resizes': Group(RESIZES, None, 20),
+    'evictions': Group(EVICTIONS, 'queues.yaml', 60),
+    'drivers': Group(driver_stories.STORIES, 'drivers.yaml', 40, DriverStory, DriverPlayer),
+}
 
 
 def read_stories(group, names):
-    known = {describe.__name__.replace('_', '-'): describe for describe in GROUPS[group]}
+    known = {describe.__name__.replace('_', '-'): describe for describe in GROUPS[group].stories}
     stories, next_node = [], 1
     for name in names or known:
         if name not in known:
             sys.exit(f"run: no story of {group} is called {name}; there are {', '.join(known)}")
-        stories.append(Story(name, next_node))
+        stories.append(GROUPS[group].story(name, next_node))
         known[name](stories[-1])
         next_node += len(stories[-1].nodes)
     return stories
 
 
-def differences(player, expected, arguments):
-    """Yields a line for each part of the outcome in which a simulation differs from the cluster."""
-    story = player.story
-    starts = {'dump': (player.dump, story.steps[story.dump_after:])}
-    if not story.needs_dump:
-        starts['manifests'] = (player.nodes, story.steps)
-    options = ['--config', arguments.config] if arguments.config else []
-    for start, (objects, steps) in starts.items():
-        outcome = simulated.play(ROOT / 'berth', options, arguments.folder / f'{story.name}-{start}', story.objects + objects, steps)
-        yield from (f'simulated from {start}, {part}: {outcome[part]}' for part in expected if outcome[part] != expected[part])
+def play_one(player):
+    try:
+        player.play()
+    finally:
+        player.end()
 
 
 def play(stories, arguments):
-    players = [real.Player(story, (arguments.folder / f'{story.name}.log').open('w')) for story in stories]
-    with ThreadPoolExecutor(len(players)) as pool:
-        results = [pool.submit(player.play, QUIET_AT_END[arguments.group]) for player in players]
+    group = GROUPS[arguments.group]
+    config = group.config and Path(__file__).resolve().with_name(group.config)
+    with closing(Schedulers(arguments.berth, arguments.folder, config)) as schedulers, ThreadPoolExecutor(len(stories)) as pool:
+        list(pool.map(schedulers.start, {story.scheduler for story in stories}))
+        players = [group.player(story, schedulers, group.quiet_at_end) for story in stories]
+        results = [pool.submit(play_one, player) for player in players]
     failed = 0
     for player, result in zip(players, results):
         try:
-            expected = result.result()
-            summary = '; '.join(f"{part}: {', '.join(pods) or 'none'}" for part, pods in expected.items())
-            faults = list(differences(player, expected, arguments))
+            result.result()
+            faults = list(player.faults())
         except (RuntimeError, OSError) as error:
-            summary, faults = 'not played', [str(error)]
+            faults = [str(error)]
         failed += bool(faults)
-        print(f"{'FAILED' if faults else 'passed'} {player.story.name}: {summary}", *faults, sep='\n    ', flush=True)
+        print(f"{'FAILED' if faults else 'passed'} {player.story.name}: {player.summary()}", *faults, sep='\n    ', flush=True)
     print(f'{len(players) - failed} passed, {failed} failed')
     return 1 if failed else 0
 
@@ -60,7 +76,7 @@ def play(stories, arguments):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--folder', type=Path)
-    parser.add_argument('--config')
+    parser.add_argument('--berth', type=Path)
     parser.add_argument('step', choices=['nodes', 'prepare', 'play'])
     parser.add_argument('group', choices=GROUPS)
     parser.add_argument('names', nargs='*')

@@ -4,8 +4,10 @@ import os
 import threading
 import time
 
+import simulated
 from api_client import ApiClient
-from outcome import Pods, condition, describe, is_terminating
+from driver_story import DEVICE_CLASS
+from outcome import Pods, condition, describe, describe_parts, is_terminating
 from story import CLASSES, OPERATOR, manifest
 
 QUIET_BETWEEN_STEPS = 8
@@ -25,7 +27,7 @@ def prepare(stories, definitions):
     rbac = 'rbac.authorization.k8s.io'
     api.create(manifest(rbac + '/v1', 'ClusterRoleBinding', 'stories', subjects=[{'kind': 'User', 'name': 'system:kube-scheduler'}],
                         roleRef={'apiGroup': rbac, 'kind': 'ClusterRole', 'name': 'cluster-admin'}))
-    for obj in CLASSES:
+    for obj in [*CLASSES, DEVICE_CLASS]:
         api.create(obj)
     for story in stories:
         api.create(manifest('v1', 'Namespace', story.name))
@@ -36,10 +38,14 @@ def prepare(stories, definitions):
 class Player:
     """Plays one story. It also stands in for the operator, which creates each of its pods again when that is gone."""
 
-    def __init__(self, story, log):
+    def __init__(self, story, schedulers, quiet_at_end):
         self.api = connect()
         self.story = story
-        self.log = log
+        self.schedulers = schedulers
+        self.quiet_at_end = quiet_at_end
+        self.is_over = False
+        self.log = (schedulers.folder / f'{story.name}.log').open('w')
+        self.versions = (schedulers.folder / f'{story.name}.pods.jsonl').open('w')
         self.pods = Pods()
         self.states = {}
         self.operated = {}
@@ -50,12 +56,15 @@ class Player:
     def read_nodes(self):
         return self.api.list('v1', 'Node', query=f'?labelSelector=pool%3D{self.story.name}')
 
-    def play(self, quiet_at_end):
-        """Returns the outcome once no pod has changed for so many seconds."""
+    def begin(self):
         events = self.api.watch(f'/api/v1/namespaces/{self.story.name}/pods')
         threading.Thread(target=self.watch, args=(events,), daemon=True).start()
         for obj in self.story.objects:
             self.api.create(obj)
+
+    def play(self):
+        """Returns once no pod has changed for `quiet_at_end` seconds."""
+        self.begin()
         for index, step in enumerate(self.story.steps):
             if step.hurried:
                 self.wait_until('a terminating pod', lambda pods: any(map(is_terminating, pods)))
@@ -65,8 +74,29 @@ class Player:
                 self.dump = self.read_nodes() + [obj for version, kind in DUMPED for obj in self.api.list(version, kind, self.story.name)]
             self.note('step ' + json.dumps(step.action)[:120])
             self.act(step.action)
-        self.settle(quiet_at_end)
-        return self.pods.outcome()
+        self.settle(self.quiet_at_end)
+
+    def end(self):
+        """Ignores later changes of the pods, since other stories may go on."""
+        self.is_over = True
+
+    def summary(self):
+        return describe_parts(self.pods.outcome())
+
+    def faults(self):
+        """Yields a line for each part of the outcome in which a simulation differs from the cluster."""
+        story, expected = self.story, self.pods.outcome()
+        starts = {'dump': (self.dump, story.steps[story.dump_after:])}
+        if not story.needs_dump:
+            starts['manifests'] = (self.nodes, story.steps)
+        for start, (objects, steps) in starts.items():
+            outcome = self.simulate(start, objects, steps).outcome()
+            yield from (f'simulated from {start}, {part}: {outcome[part]}' for part in expected if outcome[part] != expected[part])
+
+    def simulate(self, start, objects, steps):
+        story, schedulers = self.story, self.schedulers
+        folder = schedulers.folder / f'{story.name}-{start}'
+        return simulated.play(schedulers.berth, schedulers.options(story.scheduler), folder, story.objects + objects, steps)
 
     def act(self, action):
         for obj in action.get('create', []):
@@ -95,8 +125,11 @@ class Player:
 
     def watch(self, events):
         for event, pod in events:
+            if self.is_over:
+                return
             name, deleted = pod['metadata']['name'], event == 'DELETED'
-            self.pods.put(pod, deleted)
+            self.pods.put(pod, time.time(), deleted)
+            print(json.dumps({'at': time.time(), 'event': event, 'pod': pod}), file=self.versions, flush=True)
             state = 'gone' if deleted else f"{describe(pod)} {pod['spec'].get('nodeName', '')}{' terminating' * is_terminating(pod)}"
             if self.states.get(name) != state:
                 self.states[name] = state
@@ -115,7 +148,7 @@ class Player:
         deadline = time.monotonic() + LONGEST_WAIT
         while not test(list(self.pods.present.values())):
             if time.monotonic() > deadline:
-                raise RuntimeError(f'timed out waiting for {what}: {self.pods.outcome()}')
+                raise RuntimeError(f'timed out waiting for {what}')
             time.sleep(0.2)
 
 

@@ -20,12 +20,13 @@ def script(steps):
 
 
 def play(berth, options, folder, objects, steps):
-    """Returns the outcome of the steps on a cluster with these objects. Leaves input and recording in the new folder."""
+    """Returns the pods of the steps on a cluster with these objects. Leaves input and recording in the new folder."""
     folder.mkdir()
     timed, length = script(steps)
     (folder / 'cluster.json').write_text(json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': CLASSES + objects}))
     (folder / 'script.yaml').write_text(json.dumps(timed, indent=1))
-    command = [berth, 'record', 'cluster.json', '--script', 'script.yaml', '--until', f'{length}s', '--out', 'run.berth', *options]
+    command = [berth, 'record', 'cluster.json', '--script', 'script.yaml', '--until', f'{length}s', '--out', 'run.berth',
+               '--keep', '.status', *options]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
     if done.returncode != 0:
         raise RuntimeError(done.stderr)
@@ -33,5 +34,5 @@ def play(berth, options, folder, objects, steps):
     with gzip.open(folder / 'run.berth', 'rt') as lines:
         for line in map(json.loads, lines):
             if 'pods.v1' in (line.get(verb) for verb in ('initial', 'add', 'update', 'delete')):
-                pods.put(line['object'], deleted='delete' in line)
-    return pods.outcome()
+                pods.put(line['object'], line.get('at', 0) / 1e9, deleted='delete' in line)
+    return pods

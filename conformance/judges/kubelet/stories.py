@@ -198,9 +198,7 @@ def plan_with_late_victim(s):
     s.create(s.pod('small', 1), hurried=True)
 
 
-GROUPS = {
-    'resizes': [grow, shrink, infeasible, infeasible_shrink, failing_shrink, two_deferred, deferred_in_dump, pod_level, sidecar,
-                never_preempts, relabelled_node, shift, shift_large, revert, deferred_victim, grows_into_held_room],
-    'evictions': [reclaim, reclaim_for_resize, rival_resize, shift, shift_large, gang_exits_with_0, gang_exits_with_143, job_exits_with_0,
-                  plan, plan_with_prestop_hook, plan_with_late_victim],
-}
+RESIZES = [grow, shrink, infeasible, infeasible_shrink, failing_shrink, two_deferred, deferred_in_dump, pod_level, sidecar,
+           never_preempts, relabelled_node, shift, shift_large, revert, deferred_victim, grows_into_held_room]
+EVICTIONS = [reclaim, reclaim_for_resize, rival_resize, shift, shift_large, gang_exits_with_0, gang_exits_with_143, job_exits_with_0,
+             plan, plan_with_prestop_hook, plan_with_late_victim]

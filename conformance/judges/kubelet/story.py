@@ -2,6 +2,7 @@
 from dataclasses import dataclass
 
 PRIORITIES = {'low': 10, 'mid': 50, 'high': 90, 'top': 95}
+SHARED_SCHEDULER = 'default-scheduler'
 OPERATOR = {'apiVersion': 'example.com/v1', 'kind': 'Training', 'name': 'train', 'uid': 'train', 'controller': True}
 
 
@@ -39,6 +40,7 @@ class Story:
         self.first_node = first_node
         self.nodes = [f'n{first_node}']
         self.node_flags = []
+        self.scheduler = SHARED_SCHEDULER  # with another name, the story has a scheduler of its own
         self.objects = []
         self.steps = []
         self.dump_after = 0
@@ -69,15 +71,15 @@ class Story:
         if kind != 'Job':
             spec = {'replicas': count, 'selector': {'matchLabels': labels}, 'template': template}
             return manifest('apps/v1', kind, name, self.name, spec=spec)
-        template['spec']['restartPolicy'] = 'Never'
+        template['spec'].setdefault('restartPolicy', 'Never')
         spec = {'parallelism': count, 'completions': count, 'backoffLimit': 100, 'template': template}
         job = manifest('batch/v1', kind, name, self.name, spec=spec)
         job['metadata'].update(labels=labels, annotations={'kai.scheduler/batch-min-member': str(count)})
         return job
 
-    def queue(self, name, cpus):
-        """Adds a queue with this quota, and returns its name."""
-        quotas = {'cpu': cpus * 1000, 'memory': -1, 'gpu': -1}
+    def queue(self, name, cpus=None, gpus=-1):
+        """Adds a queue with these quotas, and returns its name."""
+        quotas = {'cpu': -1 if cpus is None else cpus * 1000, 'memory': -1, 'gpu': gpus}
         queue = manifest('scheduling.run.ai/v2', 'Queue', f'{self.name}-{name}', spec={
             'resources': {resource: {'quota': quota, 'limit': -1, 'overQuotaWeight': 1} for resource, quota in quotas.items()}})
         queue['metadata']['labels'] = {'pool': self.name}
