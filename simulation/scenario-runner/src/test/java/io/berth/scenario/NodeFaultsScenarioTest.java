@@ -113,6 +113,13 @@ final class NodeFaultsScenarioTest {
         .then(stage -> assertThat(container(stage).getState().getTerminated().getExitCode()).isEqualTo(1)).run();
   }
 
+  @Test
+  void aPodThatIsDeletedBeforeItsStartCountsAsKilled() {
+    broken(NodeFault.noSandbox()).arrives(pod("a").cpu("1").finalizer("example.com/keep")).after(ofSeconds(600))
+        .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(60))
+        .then(stage -> assertThat(container(stage).getState().getTerminated().getExitCode()).isEqualTo(137)).run();
+  }
+
   /** The pod starts at 1 s. It crashes at 101, 202, 313, 434 and 575 s, and then backs off for 80 s. */
   @Test
   void aCrashedContainerIsTerminatedThenBacksOffThenRestarts() {

@@ -381,8 +381,7 @@ final class KubeletSession {
     if (isPositive(left)) {
       return new Next.After(left);
     }
-    OptionalInt ofContainers = isRunning(pod) ? StopExitCodes.of(pod) : OptionalInt.empty();
-    int exitCode = run.isDown() ? FaultStatus.CRASH_EXIT_CODE : ofContainers.orElseGet(() -> environment.exitCode(pod));
+    int exitCode = exitCodeAfterDeletion(pod, run);
     if (faults.neverEndsPods(PodRules.nodeName(pod))) {
       if (!run.hanging) {
         run.hanging = true;
@@ -393,6 +392,15 @@ final class KubeletSession {
       return hanging == null ? Next.DONE : write(pod, hanging);
     }
     return write(pod, KubeletStatus.ended(pod, exitCode, timers.now()));
+  }
+
+  /** A kubelet reports a container that never started as killed. A container that has crashed keeps the code of its crash. */
+  private int exitCodeAfterDeletion(Pod pod, PodRun run) {
+    if (run.isDown()) {
+      return run.stuck ? PodRules.KILLED : FaultStatus.CRASH_EXIT_CODE;
+    }
+    OptionalInt ofContainers = isRunning(pod) ? StopExitCodes.of(pod) : OptionalInt.empty();
+    return ofContainers.orElseGet(() -> environment.exitCode(pod));
   }
 
   private Next deleteNow(Pod pod) {
