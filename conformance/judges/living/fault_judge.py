@@ -1,4 +1,7 @@
-"""Judges a world whose nodes and containers misbehave, by its lost work and its idle GPUs. Uses none of Berth's rules or messages."""
+"""Judges a world whose nodes and containers misbehave, by its lost work and its idle GPUs.
+
+Of Berth's own decisions, it takes on trust only which nodes are reserved and which victims belong to a plan.
+"""
 from collections import Counter
 from itertools import combinations
 
