@@ -1,6 +1,7 @@
 package io.berth.manifests.internal;
 
 import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.StartError;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
@@ -30,9 +31,9 @@ final class Schema {
       Map.of(
           "ObjectMeta", Set.of("managedFields", "selfLink"),
           "ContainerStatus",
-              Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "lastState", "user", "volumeMounts"),
+              Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "user", "volumeMounts"),
           "ContainerState", Set.of("running"),
-          "ContainerStateTerminated", Set.of("containerID", "exitCode", "message", "reason", "signal", "startedAt"),
+          "ContainerStateTerminated", Set.of("containerID", "message", "reason", "signal"),
           "ContainerStateWaiting", Set.of("message"),
           "NodeStatus", Set.of("addresses", "config", "daemonEndpoints", "volumesAttached", "volumesInUse"));
 
@@ -57,6 +58,7 @@ final class Schema {
           "lastSuccessfulTime",
           "lastTransitionTime",
           "startTime",
+          "startedAt",
           "timeAdded");
 
   private static Set<String> containerFields() {
@@ -96,14 +98,18 @@ final class Schema {
     }
   }
 
-  /** Keeps the reason for a wait, and the end of a finished pod's containers. An empty state would not count as unknown. */
+  /** Keeps the reason for a wait, crashes, and the end of a finished pod's containers. An empty state would not count as unknown. */
   private static void dropUnreadStates(PodStatus status) {
     boolean isFinished = PodPhases.isFinished(status);
     for (var containers : List.of(status.getInitContainerStatuses(), status.getContainerStatuses(), status.getEphemeralContainerStatuses())) {
       for (ContainerStatus container : containers) {
         ContainerState state = container.getState();
-        if (state != null && state.getWaiting() == null && !(isFinished && state.getTerminated() != null)) {
+        if (state != null && state.getWaiting() == null && !(isFinished && state.getTerminated() != null)
+            && !StartError.hasCrashedAgain(container)) {
           container.setState(null);
+        }
+        if (container.getLastState() != null && container.getLastState().getTerminated() == null) {
+          container.setLastState(null);
         }
       }
     }

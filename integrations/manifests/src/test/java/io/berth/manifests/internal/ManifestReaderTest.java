@@ -129,6 +129,20 @@ class ManifestReaderTest {
   }
 
   @Test
+  void keepsTheCrashesOfContainersWithoutTheirMessages() {
+    String crash = "{terminated: {exitCode: 1, message: secret, startedAt: '2026-01-01T10:29:00Z', finishedAt: '2026-01-01T10:30:00Z'}}";
+    String pod = """
+        {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c}]},
+         status: {phase: Running, containerStatuses: [{name: c, restartCount: 2, state: %s, lastState: %s}]}}
+        """.formatted(crash, crash);
+
+    var container = Reading.of(pod).only(Pod.class).getStatus().getContainerStatuses().get(0);
+
+    assertThat(container.getState()).isEqualTo(container.getLastState()).asString()
+        .contains("exitCode=1", "startedAt=2026-01-01T10:29:00Z").doesNotContain("secret");
+  }
+
+  @Test
   void keepsTheEndsOfContainersOnlyInAFinishedPod() {
     String pod = """
         {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: ended}, {name: lost}]},

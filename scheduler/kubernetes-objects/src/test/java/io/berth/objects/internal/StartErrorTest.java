@@ -40,4 +40,51 @@ class StartErrorTest {
 
     assertThat(StartError.of(pod).map(StartError::container).orElse("")).isEqualTo(failing);
   }
+
+  private static Pod podWith(ContainerStatus main, String falseCondition, ContainerStatus... init) {
+    return new PodBuilder().withNewSpec().addNewContainer().withName("main").endContainer()
+        .addNewInitContainer().withName("sidecar").withRestartPolicy("Always").endInitContainer()
+        .addNewInitContainer().withName("loader").endInitContainer().endSpec()
+        .withNewStatus().addNewCondition().withType(falseCondition).withStatus("False").endCondition()
+        .withContainerStatuses(main).withInitContainerStatuses(init).endStatus().build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Initialized, PodInitializing, PodInitializing, sidecar",
+    "Initialized, runs, PodInitializing, ''",
+    "Ready, done, PodInitializing, ''",
+    "Ready, done, done, ''"})
+  void aCrashingSidecarCountsOnlyWhileNothingBehindItStarts(String falseCondition, String loader, String main, String failing) {
+    Pod pod = podWith(status("main", main), falseCondition, status("sidecar", "CrashLoopBackOff"), status("loader", loader));
+
+    assertThat(StartError.of(pod).map(StartError::container).orElse("")).isEqualTo(failing);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ContainerCreating, PodSandboxNotReady", "ImagePullBackOff, ImagePullBackOff", "runs, ''"})
+  void aMissingSandboxIsTheErrorIfThereIsNoOther(String main, String reason) {
+    Pod pod = podWith(status("main", main), "PodReadyToStartContainers");
+
+    assertThat(StartError.of(pod).map(StartError::reason).orElse("")).isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 1, 1, 2026-01-01T00:50:01Z, true",
+    "false, 1, 1, 2026-01-01T00:50:00Z, false",
+    "false, 0, 1, 2026-01-01T00:59:00Z, false",
+    "false, 1, 0, 2026-01-01T00:59:00Z, false",
+    "true, 1, 1, 2026-01-01T00:59:00Z, true",
+    "true, 1, 1, 2026-01-01T00:30:00Z, false",
+    "true, 1, 128, 1970-01-01T00:00:00Z, true"})
+  void onlyARepeatedCrashAfterAShortRunIsAnError(boolean backsOff, int restarts, int exitCode, String start, boolean isError) {
+    var crash = new ContainerStateBuilder().withNewTerminated().withExitCode(exitCode).withStartedAt(start)
+        .withFinishedAt("2026-01-01T01:00:00Z").endTerminated().build();
+    ContainerStatusBuilder main = status("main", "CrashLoopBackOff").toBuilder().withRestartCount(restarts);
+
+    Pod pod = podWith((backsOff ? main.withLastState(crash) : main.withState(crash)).build(), "Ready");
+
+    assertThat(StartError.of(pod).isPresent()).isEqualTo(isError);
+  }
 }

@@ -34,6 +34,8 @@ final class RecordedFields {
       Set.of("ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job", "CronJob", "Deployment", "Node", "Pod");
   private static final Set<String> CONDITIONS =
       Set.of("PodScheduled", "Ready", "DisruptionTarget", "PodResizePending", "PodResizeInProgress", "SchedulerEvaluationCompleted");
+  /** These are read only while they are false. */
+  private static final Set<String> START_CONDITIONS = Set.of(StartError.SANDBOX_CONDITION, StartError.INITIALIZED_CONDITION);
   private static final Set<String> SYSTEM_CLASSES = Set.of("system-cluster-critical", "system-node-critical");
 
   private static final Field LABEL_KEY = word(Names::labelKey);
@@ -161,10 +163,13 @@ final class RecordedFields {
           "volumes", list(VOLUME),
           "resourceClaims", list(CLAIM_OF_POD));
 
+  private static final Field TERMINATION = object("exitCode", amount(), "startedAt", amount(), "finishedAt", amount());
+  private static final Field RESTARTS = (value, names) -> value instanceof Number count && count.intValue() > 0 ? value : null;
   private static final Field CONTAINER_STATUS =
       objectWithMoreThan("name", "name", name("container"), "allocatedResources", resources(), "resources", REQUESTS,
-          "state", unlessEmpty(object("running", presence(), "terminated", object("finishedAt", amount()),
-              "waiting", unlessEmpty(object("reason", oneOf(StartError.REASONS.toArray(String[]::new)))))));
+          "state", unlessEmpty(object("running", presence(), "terminated", TERMINATION,
+              "waiting", unlessEmpty(object("reason", oneOf(StartError.REASONS.toArray(String[]::new)))))),
+          "lastState", unlessEmpty(object("terminated", TERMINATION)), "restartCount", RESTARTS);
   private static final Field EXTENDED_CLAIM_STATUS =
       object(
           "resourceClaimName", name("claim"),
@@ -293,7 +298,11 @@ final class RecordedFields {
   }
 
   private static @Nullable Object condition(Object value, Names names) {
-    return CONDITIONS.contains(String.valueOf(((Map<?, ?>) value).get("type")))
+    String type = String.valueOf(((Map<?, ?>) value).get("type"));
+    if (START_CONDITIONS.contains(type) && "False".equals(((Map<?, ?>) value).get("status"))) {
+      return object("type", oneOf(type), "status", oneOf("False")).copy(value, names);
+    }
+    return CONDITIONS.contains(type)
         ? object(
                 "type", oneOf(CONDITIONS.toArray(String[]::new)),
                 "status", oneOf("True", "False", "Unknown"),

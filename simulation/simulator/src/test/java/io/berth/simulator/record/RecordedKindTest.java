@@ -27,6 +27,20 @@ class RecordedKindTest {
   }
 
   @Test
+  void aPodKeepsItsCrashesAndItsMissingSandboxWithoutTheirText() {
+    Map<String, Object> crash = Map.of("terminated",
+        Map.of("exitCode", 1, "startedAt", "2026-03-02T09:30:00Z", "finishedAt", "2026-03-02T09:31:00Z", "message", "secret"));
+    Map<String, Object> pod = Map.of("status", Map.of(
+        "conditions", List.of(Map.of("type", "PodReadyToStartContainers", "status", "False", "message", "secret")),
+        "containerStatuses", List.of(Map.of("name", "c", "state", crash, "lastState", crash, "restartCount", 2))));
+    String kept = "{terminated={exitCode=1, startedAt=2026-03-02T09:30:00Z, finishedAt=2026-03-02T09:31:00Z}}";
+
+    assertThat(List.of(Names.PLAIN, new Anonymiser())).allSatisfy(names -> assertThat(RecordedFields.POD.copy(pod, names)).asString()
+        .contains("{type=PodReadyToStartContainers, status=False}", "state=" + kept, "lastState=" + kept, "restartCount=2")
+        .doesNotContain("secret"));
+  }
+
+  @Test
   void aPodKeepsItsLastCheckpoint() {
     Map<String, Object> pod =
         Map.of("metadata", Map.of("annotations", Map.of("berth.io/last-checkpoint", "2026-03-02T09:30:00Z", "a", "b")));

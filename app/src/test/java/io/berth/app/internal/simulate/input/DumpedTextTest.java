@@ -122,6 +122,17 @@ final class DumpedTextTest {
     assertThat(kept).containsExactlyInAnyOrderElementsOf(listed("Custom workloads"));
   }
 
+  @Test
+  void aDumpKeepsCrashesAndAMissingSandboxWithoutTheirMessages() {
+    Map<String, Object> crash = Map.of("terminated", Map.of("exitCode", 137, "startedAt", "2026-03-02T09:30:00Z", "message", "hunter2"));
+    Map<String, Object> status = Map.of(
+        "conditions", List.of(Map.of("type", "PodReadyToStartContainers", "status", "False", "message", "hunter2")),
+        "containerStatuses", List.of(Map.of("name", "c", "lastState", crash, "restartCount", 2)));
+
+    assertThat(omitted.omitFrom(typed(ResourceKind.PODS, Map.of("status", status)))).asString().doesNotContain("hunter2")
+        .contains("type=PodReadyToStartContainers", "status=False", "exitCode=137", "startedAt=2026-03-02T09:30:00Z", "restartCount=2");
+  }
+
   /** A placeholder is no valid amount, so the dump could not be read. */
   @Test
   void noAmountIsOmitted() {
