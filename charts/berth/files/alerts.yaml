@@ -112,8 +112,8 @@ groups:
         expr: sum(increase(berth_evictions_total{$SCHEDULER, cause="stale_gang"}[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: $RELEASE-scheduler has evicted a gang that stayed below its minimum.
-          description: The events GangBroken and GangEvicted name the gang, and a member that is stuck.
+          summary: $RELEASE-scheduler has evicted a gang that stayed below its minimum, or a job that could not start.
+          description: The events GangBroken, GangEvicted and StalledPodEvicted name the job, and a pod that is stuck.
       - alert: BerthTurnLastsLong
         expr: max(berth_oldest_turn_age_seconds{$SCHEDULER}) > 7200 and max(berth_held_gpus{$SCHEDULER, reason="turn"}) > 0
         labels: {severity: warning}

@@ -61,7 +61,7 @@ final class ModuleBoundariesTest {
       entry("io.berth.objects.internal.devices", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "whatif")),
       entry("io.berth.objects.internal.gpus", Set.of(
-          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
+          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "scheduler-services", "whatif")),
       entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "scheduler-services", "simulator", "whatif")),
       entry("io.berth.objects.internal.state", Set.of("resize-accounting", "scheduler", "scheduler-services")),
       entry("io.berth.objects.internal.volumes", Set.of(

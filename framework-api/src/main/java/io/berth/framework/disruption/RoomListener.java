@@ -25,7 +25,7 @@ public interface RoomListener {
    * Called when a pod is evicted that no request names: the member of a gang that has stayed broken, or a victim of
    * {@link PreemptionExecutor#evict}. No victim rule is asked for these, and no room is held.
    *
-   * @param preemptor {@code null} for the member of a broken gang
+   * @param preemptor {@code null} for the member of a broken gang, or a pod that cannot start
    * @param message the text of the pod's event
    */
   default void evictedWithoutRequest(PodInfo victim, @Nullable PodInfo preemptor, String message) {}

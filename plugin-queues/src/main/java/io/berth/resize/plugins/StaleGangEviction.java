@@ -16,7 +16,7 @@ import java.util.Map;
  * has succeeded is never evicted.
  *
  * <p>A gang also counts as below its minimum if a required member keeps reporting an error such as {@code ImagePullBackOff}, and another job
- * waits for the gang's room.
+ * waits for the gang's room. The same applies to a Job's pod with GPUs that is in no gang.
  *
  * <p>The plugins for queues and for the gangs of KAI, Volcano and scheduler-plugins bring this one. Enable it by name to give it another
  * period, or for the gangs of Kubernetes in a profile without those plugins.
@@ -32,8 +32,8 @@ public final class StaleGangEviction implements Plugin, BuiltInPlugin {
 
   /**
    * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time for which a gang may stay below its minimum:
-   * {@code 5m} by default, and for ever if it is negative. {@code startErrorPeriod} is the time after which a member that cannot start
-   * no longer counts, and for which its gang's replacement lets waiting jobs pass: {@code 30m} by default, and never if it is negative.
+   * {@code 5m} by default, and for ever if it is negative. {@code startErrorPeriod} is the time after which a job that cannot start
+   * gives way, and for which its replacement lets waiting jobs pass: {@code 30m} by default, and never if it is negative.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */

@@ -47,7 +47,8 @@ final class EvictionReport implements RoomListener {
   public void evictedWithoutRequest(PodInfo victim, @Nullable PodInfo preemptor, String message) {
     evictions.increment(preemptor == null ? STALE_GANG : label(EvictionCause.ofPreemptor(preemptor)));
     LOG.info("evicted pod {} from node {} {}", victim.key(), victim.nodeName(),
-        preemptor == null ? "as a member of a stale gang" : "by " + EvictionCause.ofPreemptor(preemptor) + " for " + preemptor.key());
+        preemptor == null ? "as a member of a stale gang or a pod that cannot start"
+            : "by " + EvictionCause.ofPreemptor(preemptor) + " for " + preemptor.key());
   }
 
   @Override

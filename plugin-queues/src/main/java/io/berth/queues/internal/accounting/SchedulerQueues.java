@@ -175,6 +175,12 @@ public final class SchedulerQueues implements QueueListener {
     return checkpoints;
   }
 
+  /** Returns the last checkpoint that a placed pod, or a plugin of its profile, has reported. */
+  public Optional<Instant> lastCheckpointOf(PodInfo placed) {
+    Handle profile = profileOf(placed);
+    return checkpoints.of(placed, profile == null ? handle : profile);
+  }
+
   public PlacedPods placed() {
     return placed;
   }

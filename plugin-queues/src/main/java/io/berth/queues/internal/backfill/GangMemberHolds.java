@@ -18,6 +18,7 @@ import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.gangs.IdleAllowance;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
@@ -72,6 +73,7 @@ final class GangMemberHolds {
   private final Duration period;
   private final Predicate<PodInfo> isServed;
   private final WatchedJobs jobs;
+  private final BrokenGangs brokenGangs;
   private final Alarm alarm;
   private final IdleAllowance allowance = new IdleAllowance();
   /** By the ID of the gang. */
@@ -98,6 +100,7 @@ final class GangMemberHolds {
     this.period = period;
     this.isServed = isServed;
     jobs = WatchedJobs.of(handle);
+    brokenGangs = BrokenGangs.of(handle);
     alarm = new Alarm(handle, this::review);
     if (!period.isZero()) {
       jobs.addListener((uid, before, after) -> reviewLater());
@@ -125,7 +128,12 @@ final class GangMemberHolds {
 
   /** Returns whether a scheduler may have evicted the pod. Only the leader can tell its own use of the Eviction API from a drain. */
   boolean mayBeVictim(PodInfo pod) {
-    return handle.room().isVictim(pod) || (leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod));
+    return handle.room().isVictim(pod) || hasGivenWay(pod) || (leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod));
+  }
+
+  /** Returns whether the pod was evicted because it could not start. Without a grace period, its last known version may not show that. */
+  boolean hasGivenWay(PodInfo pod) {
+    return brokenGangs.hasGivenWay(pod);
   }
 
   private void lost(IndexedGroup gang, PodInfo pod) {

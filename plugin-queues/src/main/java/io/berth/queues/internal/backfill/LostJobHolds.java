@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a job fills its team's limit, and is reclaimed. Its pod stops at once, but the Job controller waits ten seconds with the
  * new one. The team's next job may not start meanwhile.
  *
- * <p>The members of a gang that still has survivors are left to {@link GangMemberHolds}, whose holds count in the same way.
+ * <p>The members of a gang that still has survivors are left to {@link GangMemberHolds}, whose holds count in the same way. A job that
+ * was evicted because it could not start keeps no place.
  */
 final class LostJobHolds {
   /** No event of a pod shows that a backoff has ended, or that an operator's PodGroup is deleted. */
@@ -120,7 +121,8 @@ final class LostJobHolds {
   /** Must be called for a pod that is lost, before any other pod has a cycle. */
   void lost(PodInfo pod) {
     String controller = controllerOf(pod);
-    if (controller == null || !memberHolds.serves(pod) || !queues.job(pod).usesQueues() || FitCheckLink.of(handle).isStarted()) {
+    if (controller == null || !memberHolds.serves(pod) || memberHolds.hasGivenWay(pod) || !queues.job(pod).usesQueues()
+        || FitCheckLink.of(handle).isStarted()) {
       return;
     }
     Instant now = handle.timers().now();

@@ -6,9 +6,11 @@ import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.services.internal.ports.AlternativeRules;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,16 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
   @Override
   public boolean neverPreempts(PodInfo pod) {
     return queues.neverPreempts(pod);
+  }
+
+  @Override
+  public boolean usesGpus(PodInfo placed, DeviceRules devices) {
+    return !queues.gpus().usesOf(placed).isEmpty();
+  }
+
+  @Override
+  public Optional<Instant> lastCheckpointOf(PodInfo placed) {
+    return queues.lastCheckpointOf(placed);
   }
 
   @Override

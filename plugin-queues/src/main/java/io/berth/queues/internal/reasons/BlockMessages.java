@@ -64,6 +64,11 @@ public final class BlockMessages {
     return WaitMessage.GANG_BLOCKED.text(causeIn(reason), adviceIn(reason, "If that lasts, check the workload and its PodGroup"));
   }
 
+  /** Returns the words for the replacement of a single pod that was evicted because it could not start. */
+  static WaitText yielding(String reason) {
+    return WaitMessage.JOB_YIELDS.text(causeIn(reason), adviceIn(reason, "If that lasts, check the workload"));
+  }
+
   /** The reasons of queues and gangs have the form {@code cause; advice}, or only a cause. */
   private static String causeIn(String reason) {
     Matcher parts = CAUSE_AND_ADVICE.matcher(reason);

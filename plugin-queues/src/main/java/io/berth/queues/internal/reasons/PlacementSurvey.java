@@ -30,6 +30,7 @@ import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.room.EnginePlanning;
@@ -271,6 +272,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     String ofGang = wait.stage() == PodWait.Stage.PRE_ENQUEUE ? wait.holds().get(PodGroupSource.GANG_SCHEDULING) : null;
     if (ofGang == null) {
       return null;
+    }
+    if (ofGang.equals(PodGroupIndex.of(handle).holdOfJob(wait.pod()))) {
+      return BlockMessages.yielding(ofGang);
     }
     return handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null
         ? BlockMessages.incomplete(gang, wait.pod())

@@ -161,10 +161,10 @@ class StalledGangsScenarioTest {
   }
 
   @Test
-  void aLaterErrorHasAPeriodOfItsOwn() {
+  void aPullBetweenTwoErrorsStopsTheClock() {
     reporting(nodesWith(8, 8), BACK_OFF).arrives(job("b", "waiter", 8)).after(ofMinutes(20))
         .when("the pull begins", reports("g1", "ContainerCreating")).after(ofMinutes(20))
-        .when("it fails", reports("g1", "ErrImagePull")).after(ofMinutes(34)).then(evicted())
+        .when("it fails", reports("g1", "ErrImagePull")).after(ofMinutes(14)).then(evicted())
         .after(ofMinutes(3)).then(evicted("g0", "g1")).run();
   }
 
@@ -175,7 +175,7 @@ class StalledGangsScenarioTest {
       story.after(ofMinutes(4)).when("it restarts", reports("g1", RUNNING)).after(ofSeconds(20))
           .when("it crashes", reports("g1", "CrashLoopBackOff"));
     }
-    story.after(ofMinutes(2)).then(evicted("g0", "g1")).run();
+    story.after(ofMinutes(5)).then(evicted("g0", "g1")).run();
   }
 
   @Test

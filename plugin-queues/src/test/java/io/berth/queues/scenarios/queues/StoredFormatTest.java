@@ -56,7 +56,7 @@ final class StoredFormatTest {
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
     "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs", "startErrors", "yieldingGangs",
-    "nonPreemptingJobs", "grownPods", "gangCores"})
+    "nonPreemptingJobs", "grownPods", "gangCores", "errorClocks", "yieldingJobs"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -95,6 +95,9 @@ final class StoredFormatTest {
           "grownPods": [{"oldUid": "r", "key": "n/g", "uid": "g", "milliCpus": 1, "bytes": 1}],
           "startErrors": [{"pod": "u", "since": "TIME"}],
           "yieldingGangs": [{"gang": "g", "reason": "ImagePullBackOff", "until": "TIME"}],
+          "errorClocks": [{"job": "g", "gang": true, "templates": [1], "started": "TIME", "errorSeconds": 60, "noSandboxSeconds": 0,
+            "counting": "ERROR", "readAt": "TIME"}],
+          "yieldingJobs": [{"job": "h", "templates": [1], "reason": "ImagePullBackOff", "until": "TIME"}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
             "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
         .replace("TIME", time.now().minus(ofMinutes(60)).toString());

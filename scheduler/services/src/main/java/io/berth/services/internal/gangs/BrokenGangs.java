@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
  * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
  * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
- * {@linkplain Scaling scaled} is not broken. A {@linkplain StalledGangs stalled} gang is, while a job waits for its room.
+ * {@linkplain Scaling scaled} is not broken. A {@linkplain StalledJobs stalled} gang is, while a job waits for its
+ * room. A stalled single pod is evicted in the same way.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.
@@ -68,8 +70,9 @@ public final class BrokenGangs {
   private final Map<String, GrownGang> grown = new TreeMap<>();
   private final Set<String> evicting = new HashSet<>();
   private @Nullable PodGroupIndex groups;
-  private Optional<StalledGangs> stalled = Optional.empty();
+  private Optional<StalledJobs> stalled = Optional.empty();
   private BiPredicate<IndexedGroup, Duration> awaitsNodes = (gang, overdue) -> false;
+  private BooleanSupplier sparesAll = () -> false;
 
   /** A gang whose minimum was raised above its running members, and their number. No object shows that it has not lost any. */
   record GrownGang(String gang, int running) {}
@@ -93,6 +96,34 @@ public final class BrokenGangs {
     }
   }
 
+  private final class StalledEvictions implements StalledJobs.Evictions {
+    @Override
+    public Duration gracePeriodOf(PodInfo pod) {
+      PodGroupIndex index = requireNonNull(groups);
+      IndexedGroup gang = index.of(pod);
+      return BrokenGangs.this.gracePeriodOf(pod, gang == null ? index.stalenessGracePeriodOf(pod) : gang.stalenessGracePeriodOf(pod));
+    }
+
+    @Override
+    public void changed(IndexedGroup gang) {
+      BrokenGangs.this.changed(gang);
+    }
+
+    @Override
+    public boolean mayEvict(PodInfo pod) {
+      return !evicting.contains(pod.uid()) && !sparesAll.getAsBoolean();
+    }
+
+    /** The next review repeats an eviction that was refused. */
+    @Override
+    public void evictAlone(PodInfo pod, String cause) {
+      String message = "Evicted because pod " + pod.key() + " cannot start: " + cause;
+      handle.eventRecorder()
+          .event(GroupWarnings.subjectOf(pod), EventNote.warning("StalledPodEvicted", "Scheduling", message, pod.schedulerName()));
+      evict(pod, message, () -> {});
+    }
+  }
+
   private BrokenGangs(Handle handle) {
     this.handle = handle;
     this.room = RoomTracker.of(handle);
@@ -111,10 +142,10 @@ public final class BrokenGangs {
     periodByProfile.put(profile, period);
   }
 
-  /** Lets the profile's gangs count as broken if a required member has been unable to start for this long. */
+  /** Lets the profile's jobs give way if a required pod has been unable to start for this long. */
   public void setStartErrorPeriod(String profile, Duration period) {
     if (stalled.isEmpty()) {
-      stalled = Optional.of(new StalledGangs(handle, room.parts().storedState(), this::changed));
+      stalled = Optional.of(new StalledJobs(handle, room.parts(), new StalledEvictions()));
     }
     stalled.orElseThrow().setPeriod(profile, period);
   }
@@ -122,6 +153,16 @@ public final class BrokenGangs {
   /** Adds a test for a gang that may still wait for nodes. It gets the time since the end of the grace period. */
   public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
     awaitsNodes = awaitsNodes.or(test);
+  }
+
+  /** Sets a test that keeps all gangs and stalled pods from being evicted. */
+  public void spareAllWhile(BooleanSupplier test) {
+    sparesAll = test;
+  }
+
+  /** Returns whether the pod was evicted because its job could not start. Its room is for other jobs, and not for its replacement. */
+  public boolean hasGivenWay(PodInfo pod) {
+    return stalled.isPresent() && stalled.orElseThrow().hasGivenWay(pod.uid());
   }
 
   /** Returns the first eviction that lies ahead. */
@@ -190,17 +231,19 @@ public final class BrokenGangs {
     Duration gracePeriod = gracePeriodOf(gang, pods.get(0));
     Map<String, Instant> earlier = gracePeriod.equals(outage.gracePeriod) ? outage.since : Map.of();
     outage.gracePeriod = gracePeriod;
-    outage.since = pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> earlier.getOrDefault(pod.uid(), now)));
+    Instant start = stalled.flatMap(rule -> rule.claimedSince(gang)).orElse(now);
+    outage.since = pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> earlier.getOrDefault(pod.uid(), start)));
     if (!gracePeriod.isNegative() && !earlier.keySet().containsAll(outage.since.keySet())) {
-      evictAfter(gracePeriod, gang, outage);
+      evictAfter(Collections.max(List.of(Duration.ZERO, gracePeriod.minus(Duration.between(start, now)))), gang, outage);
     }
   }
 
   private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
-    if (!periodByProfile.containsKey(member.schedulerName()) && !gang.sourceName().equals(KAI_SOURCE)) {
-      return NEVER;
-    }
-    String ofGroup = gang.stalenessGracePeriodOf(member);
+    boolean isEvictable = periodByProfile.containsKey(member.schedulerName()) || gang.sourceName().equals(KAI_SOURCE);
+    return isEvictable ? gracePeriodOf(member, gang.stalenessGracePeriodOf(member)) : NEVER;
+  }
+
+  private Duration gracePeriodOf(PodInfo member, String ofGroup) {
     String own = ofGroup.isEmpty() ? annotationOf(member.pod()) : ofGroup;
     Duration period = own.isEmpty() ? periodByProfile.getOrDefault(member.schedulerName(), NEVER) : GoDurations.parse(own);
     if (period == null) {
@@ -248,7 +291,7 @@ public final class BrokenGangs {
   }
 
   private void evictOverdue(IndexedGroup gang) {
-    stalled.ifPresent(gangs -> gangs.confirm(gang));
+    stalled.ifPresent(gangs -> gangs.confirm(gang.id()));
     changed(requireNonNull(groups).current(gang));
     Outage outage = broken.get(gang);
     if (outage == null || outage.gracePeriod.isNegative()) {
@@ -262,7 +305,7 @@ public final class BrokenGangs {
     }
     outage.mayEvictAt = endsOfTimedWaits(gang).reduce(outage.mayEvictAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
     Instant waitedOut = Collections.max(List.of(afterBackoff(gang, outage), outage.mayEvictAt));
-    if (waitedOut.isAfter(limit)) {
+    if (waitedOut.isAfter(limit) && whyStalled(gang).isEmpty()) { // a stalled gang lacks no pod
       evictAfter(Duration.between(limit, waitedOut), gang, outage);
       return;
     }
@@ -285,7 +328,8 @@ public final class BrokenGangs {
   }
 
   private boolean isAboutToBeWhole(IndexedGroup gang, Duration overdue) {
-    return gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null) || awaitsNodes.test(gang, overdue);
+    return gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null) || awaitsNodes.test(gang, overdue)
+        || sparesAll.getAsBoolean();
   }
 
   /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */
@@ -294,7 +338,10 @@ public final class BrokenGangs {
     var _ = room.evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
         .thenAccept(refusal -> after(refusal.orElse(Duration.ZERO).plus(RETRY), () -> {
           evicting.remove(pod.uid());
-          refusal.ifPresent(pause -> retry.run());
+          if (refusal.isPresent()) {
+            stalled.ifPresent(rule -> rule.spared(pod));
+            retry.run();
+          }
         }));
   }
 

@@ -593,13 +593,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     return strandedIn(count(Member.Phase.BOUND) == 0 ? Set.of() : root.tree().filter(this::isShort).collect(Collectors.toSet()));
   }
 
-  /** Returns the members that would be stranded if some did not count. Those are among them, if the gang needs them. */
-  List<PodInfo> strandedWithout(Predicate<PodInfo> useless) {
-    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(placed().stream().filter(useless).toList());
-    Set<PodGroupInfo> lacking = root.tree()
-        .filter(node -> hasMinimum(node) && !node.hasMinimum(leaf -> placedIn(leaf) - lost.getOrDefault(leaf, List.of()).size()))
-        .collect(Collectors.toSet());
-    return strandedIn(lacking);
+  /** Returns the members that would be stranded if the whole gang lacked its minimum. Empty if it really does. */
+  List<PodInfo> strandedAsAWhole() {
+    return strandedIn(hasMinimum() ? Set.of(root) : Set.of());
   }
 
   private List<PodInfo> strandedIn(Set<PodGroupInfo> lacking) {

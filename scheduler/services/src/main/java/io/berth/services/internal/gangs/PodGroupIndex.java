@@ -74,7 +74,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, IndexedGroup> groups = new HashMap<>();
   /** The runs of the groups that have no pod while a Job replaces theirs, by ID. */
   private final Map<String, Runs> pasts = new HashMap<>();
-  /** The reasons of {@link #setHold}, by ID. */
+  /** The reasons of {@link #setHold}, by the ID of a group or the UID of a Job. */
   private final Map<String, String> holds = new HashMap<>();
   private final Instant createdAt;
   private final Set<Member> marked = new LinkedHashSet<>();
@@ -137,6 +137,19 @@ public final class PodGroupIndex implements PodGroups {
   /** Returns whether any profile has a source. */
   public boolean hasSources() {
     return !sourcesByProfile.isEmpty();
+  }
+
+  /** Returns whether this profile has a source. */
+  boolean hasSources(String profile) {
+    return sourcesByProfile.containsKey(profile);
+  }
+
+  /** Returns the grace period that a source declares for a pod in no group. If the source fails, the pod is not evicted. */
+  String stalenessGracePeriodOf(PodInfo pod) {
+    return sourcesOf(pod).stream()
+        .map(source -> PluginExceptions.get(source.name(), "stalenessGracePeriodOf",
+            () -> source.groupKeyOf(pod) == null ? "" : source.stalenessGracePeriodOf(pod), failure -> "-1s"))
+        .filter(period -> !period.isEmpty()).findFirst().orElse("");
   }
 
   /** Returns whether any pod waits for a moment for further pods of its subgroup. */
@@ -436,16 +449,29 @@ public final class PodGroupIndex implements PodGroups {
   public @Nullable String whyHeld(PodInfo pod) {
     Member member = member(pod);
     if (member == null || member.group == null) {
-      return member == null || member.blocked.isEmpty() ? null : member.blocked;
+      return member == null || member.blocked.isEmpty() ? holdOfJob(pod) : member.blocked;
     }
     String quorum = member.group.missingQuorum(pod);
     if (quorum != null) {
       return quorum;
     }
-    return member.group.hold == null ? holds.get(member.group.id) : member.group.hold;
+    String ofGroup = member.group.hold == null ? holds.get(member.group.id) : member.group.hold;
+    return ofGroup == null ? holdOfJob(pod) : ofGroup;
   }
 
-  /** Holds the pending members of the group with this ID, also future ones, or with {@code null} ends that. Returns whether they were held. */
+  /** Returns why the pending pods of this pod's Job are held, or {@code null}. */
+  public @Nullable String holdOfJob(PodInfo pod) {
+    return holds.isEmpty() || !pod.nodeName().isEmpty() ? null : holds.get(WatchedJobs.jobOf(pod));
+  }
+
+  boolean hasHold(String id) {
+    return holds.containsKey(id);
+  }
+
+  /**
+   * Holds the pending pods of the group with this ID or of the Job with this UID, also future ones, or with {@code null} ends that. Returns
+   * whether they were held.
+   */
   boolean setHold(String id, @Nullable String reason) {
     return (reason == null ? holds.remove(id) : holds.put(id, reason)) != null;
   }

@@ -3,15 +3,18 @@ package io.berth.services.internal.gangs;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -29,8 +32,7 @@ final class UnplacedJobs {
     List<PodInfo> jobs = new ArrayList<>();
     for (PodWait wait : handle.podWaits()) {
       PodInfo pod = wait.pod();
-      if (pod.nodeName().isEmpty() && !pod.terminating() && pod.schedulingGates().isEmpty() && handle.room().reservationOf(pod) == null
-          && which.test(pod) && seen.add(keyOf(pod))) {
+      if (isUnplaced(pod) && which.test(pod) && seen.add(keyOf(pod))) {
         jobs.add(pod);
       }
     }
@@ -47,12 +49,48 @@ final class UnplacedJobs {
     return gang == null ? "pod " + job.key() : "gang " + gang.root().name();
   }
 
-  /** Returns whether the job would start without any victim if these pods were gone. */
-  boolean wouldStart(PodInfo job, List<PodInfo> gone) {
+  /** Returns whether the pod has yet to get a node or to win its room. */
+  boolean isWaiting(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && isUnplaced(wait.pod());
+  }
+
+  private boolean isUnplaced(PodInfo pod) {
+    return pod.nodeName().isEmpty() && !pod.terminating() && pod.schedulingGates().isEmpty() && handle.room().reservationOf(pod) == null;
+  }
+
+  /** Returns the pods that must start together. */
+  List<PodInfo> podsOf(PodInfo job) {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
-    List<PodInfo> needed = gang == null ? List.of(job) : gang.neededWith(job);
-    return !needed.isEmpty() && LoopFailures.forJob("the search for a start", job,
-        () -> StartCheck.withoutVictims(handle, needed, gang, TrialView.REAL.assuming(Assumption.NO_PAUSES).without(gone)).isSuccess(),
-        () -> false);
+    return gang == null ? List.of(job) : gang.neededWith(job);
+  }
+
+  /** Returns whether the job would start in the room that is free. */
+  boolean wouldStartNow(PodInfo job) {
+    return placeIn(job, TrialView.REAL, List.of()).isPresent();
+  }
+
+  /**
+   * Returns the job's pods with their nodes if it would start without any victim.
+   *
+   * @param gone the pods that have left, besides those that are leaving anyway
+   * @param started the pending pods that start first, each on the node that it names
+   */
+  Optional<List<PodInfo>> place(PodInfo job, List<PodInfo> gone, List<PodInfo> started) {
+    return placeIn(job, TrialView.REAL.without(RoomTracker.of(handle).leavingPods()).without(gone), started);
+  }
+
+  private Optional<List<PodInfo>> placeIn(PodInfo job, TrialView view, List<PodInfo> started) {
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
+    List<PodInfo> needed = podsOf(job);
+    return needed.isEmpty() ? Optional.empty() : LoopFailures.forJob("the search for a start", job,
+        () -> view.assuming(Assumption.NO_PAUSES).trial(handle, trial -> {
+          for (PodInfo pod : started) {
+            trial.remove(pod); // it may be on its way to another node by now
+            trial.place(pod.withNodeName(""), pod.nodeName());
+          }
+          PodGroupFit fit = StartCheck.placeWithoutVictims(trial, needed, gang);
+          return fit.status().isSuccess() ? Optional.of(fit.placed()) : Optional.<List<PodInfo>>empty();
+        }), Optional::empty);
   }
 }

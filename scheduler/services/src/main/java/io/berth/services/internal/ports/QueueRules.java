@@ -5,12 +5,16 @@ import io.berth.framework.Plugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
+import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.services.internal.base.GangLookup;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,18 @@ public interface QueueRules {
   /** Returns whether no pod may be evicted for this one. The job of a queue also has the policy of the class that gives it its priority. */
   default boolean neverPreempts(PodInfo pod) {
     return pod.neverPreempts();
+  }
+
+  /** Returns whether a placed pod has GPUs. Queues may count other resources and drivers as GPUs than the usual ones. */
+  default boolean usesGpus(PodInfo placed, DeviceRules devices) {
+    return GpuNames.USUAL.count(placed.resources().onNode()).signum() > 0 || devices.devicesOf(placed).stream()
+        .flatMap(claim -> Stream.ofNullable(claim.getDevices())).flatMap(allocated -> allocated.getResults().stream())
+        .anyMatch(device -> GpuNames.USUAL.isDriver(device.getDriver()));
+  }
+
+  /** Returns when a placed pod has last saved its work, by its own report. Queues also ask the plugins of its profile. */
+  default Optional<Instant> lastCheckpointOf(PodInfo placed) {
+    return ObjectTimes.lastCheckpointOf(placed.pod());
   }
 
   /** Returns the search for victims if the preemptor has a queue. Any other pod gets upstream's victims. */

@@ -151,7 +151,12 @@ public final class Evictor {
 
   /** Returns whether the pod's status shows any disruption, such as a preemption, a drain or a lost node. */
   public static boolean isDisrupted(PodInfo pod) {
-    PodCondition condition = PodConditions.find(pod.pod(), DISRUPTION_TARGET);
+    return isDisrupted(pod.pod());
+  }
+
+  /** As {@link #isDisrupted(PodInfo)}. */
+  public static boolean isDisrupted(Pod pod) {
+    PodCondition condition = PodConditions.find(pod, DISRUPTION_TARGET);
     return condition != null && "True".equals(condition.getStatus());
   }
 

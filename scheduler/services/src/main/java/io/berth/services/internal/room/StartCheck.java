@@ -10,11 +10,13 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
+import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.selector.Selector;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.TrialView.Assumption;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -122,19 +124,28 @@ public final class StartCheck {
    * @param view has the pods that leave anyway
    */
   public static Status withoutVictims(Handle handle, List<PodInfo> job, @Nullable PodGroupState gang, TrialView view) {
-    return view.trial(handle, trial -> {
-      Status gate = admit(trial, job);
-      if (!gate.isSuccess()) {
-        return gate;
-      }
-      return gang != null ? gang.search(trial, job, node -> 0).status() : all(job, pod -> placeAnywhere(trial, pod));
-    });
+    return view.trial(handle, trial -> placeWithoutVictims(trial, job, gang).status());
   }
 
-  private static Status placeAnywhere(Trial trial, PodInfo pod) {
+  /** As {@link #withoutVictims}, in a trial that has begun, and with the nodes that the pods get. */
+  public static PodGroupFit placeWithoutVictims(Trial trial, List<PodInfo> job, @Nullable PodGroupState gang) {
+    Status gate = admit(trial, job);
+    if (!gate.isSuccess()) {
+      return new PodGroupFit(gate, List.of(), "");
+    }
+    if (gang != null) {
+      return gang.search(trial, job, node -> 0);
+    }
+    List<PodInfo> placed = new ArrayList<>();
+    Status status = all(job, pod -> placeAnywhere(trial, pod, placed));
+    return new PodGroupFit(status, placed, "");
+  }
+
+  private static Status placeAnywhere(Trial trial, PodInfo pod, List<PodInfo> placed) {
     Status failure = Status.unschedulable("no node fits");
     for (Map.Entry<String, Status> node : trial.fits(pod, trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).entrySet()) {
       if (node.getValue().isSuccess()) {
+        placed.add(pod.withNodeName(node.getKey()));
         return trial.place(pod, node.getKey());
       }
       failure = UndecidedNodes.isUndecided(node.getValue()) ? node.getValue() : failure;

@@ -102,6 +102,7 @@ public final class Refusals {
     /** The reasons with which users' rules have refused evictions in each remedy's last search. */
     final Map<Remedy, List<String>> ruleReasons = new EnumMap<>(Remedy.class);
     @Nullable UnaryOperator<Refusal> correction;
+    String obstacle = "";
 
     List<String> ruleReasonsOf(Remedy... remedies) {
       return Stream.of(remedies).flatMap(remedy -> ruleReasons.getOrDefault(remedy, List.of()).stream()).distinct().toList();
@@ -162,7 +163,7 @@ public final class Refusals {
     listeners.add(listener);
   }
 
-  /** Adds a listener for each pod that has got other {@linkplain #noteRules reasons of rules}. */
+  /** Adds a listener for each pod with other {@linkplain #noteRules reasons of rules} or another {@linkplain #noteObstacle obstacle}. */
   public void onRuleReasons(Consumer<PodInfo> listener) {
     ruleListeners.add(listener);
   }
@@ -236,6 +237,19 @@ public final class Refusals {
     }
   }
 
+  /** Sets a sentence about the pods in this pod's way, which follows whatever cause decides. The empty string removes it. */
+  public void noteObstacle(PodInfo pod, String sentence) {
+    if (!sentence.equals(obstacleOf(pod)) && isWaiting.test(pod)) {
+      answersOf(pod).obstacle = sentence;
+      ruleListeners.forEach(listener -> listener.accept(pod));
+    }
+  }
+
+  private String obstacleOf(PodInfo pod) {
+    Answers known = byUid.get(pod.uid());
+    return known == null ? "" : known.obstacle;
+  }
+
   private List<PodInfo> recipients(PodInfo pod, Remedy remedy) {
     if (!isWaiting.test(pod)) {
       return List.of();
@@ -253,6 +267,10 @@ public final class Refusals {
 
   /** Returns the pod's last answers as users see them. */
   public WaitReason reasonOf(PodInfo pod) {
+    return withoutObstacle(pod).withRemark(obstacleOf(pod));
+  }
+
+  private WaitReason withoutObstacle(PodInfo pod) {
     Answers answers = byUid.get(pod.uid());
     if (answers == null) {
       return WaitReason.NONE;
@@ -268,7 +286,7 @@ public final class Refusals {
     Map<Remedy, Refusal> answers = new EnumMap<>(Remedy.class);
     Refusal ofQueue = survey.ofAdmission(blocked);
     if (ofQueue != null) {
-      reasonOf(blocked.pod()).entries().stream()
+      withoutObstacle(blocked.pod()).entries().stream()
           .filter(entry -> entry.refusal().kind().leadsHold() || entry.refusal().kind() == RefusalKind.OWN_TURN)
           .forEach(entry -> answers.put(entry.remedy(), entry.refusal()));
     }
@@ -277,7 +295,7 @@ public final class Refusals {
         ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), WaitText.of(blocked.message())));
     Answers known = ofQueue == null ? null : byUid.get(blocked.pod().uid());
     return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainBlock(blocked) : null,
-        known == null ? List.of() : known.ruleReasonsOf(Remedy.RECLAIM, Remedy.PREEMPTION));
+        known == null ? List.of() : known.ruleReasonsOf(Remedy.RECLAIM, Remedy.PREEMPTION)).withRemark(obstacleOf(blocked.pod()));
   }
 
   private @Nullable WaitText explainBlock(PodWait blocked) {

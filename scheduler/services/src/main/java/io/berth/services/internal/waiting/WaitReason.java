@@ -84,7 +84,8 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold, List<St
     }
     Refusal first = entries.get(0).refusal;
     Refusal longer = first.withText(first.text().withRemark(remark));
-    return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList());
+    return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList(),
+        ofHold == null ? null : ofHold.withRemark(remark), ruleReasons);
   }
 
   /** Returns the reason with the refusals of users' rules, unless the pod needs no further eviction or none could help it. */

@@ -41,7 +41,7 @@ final class AwaitedGangEvictions implements SimulationFeature {
   public Profile adapt(Profile profile) {
     return PluginHooks.beforeCreation(profile, EVICTING_PLUGINS, handle -> {
       gangs = BrokenGangs.of(handle);
-      gangs.spareWhile((_, _) -> sparesAll);
+      gangs.spareAllWhile(() -> sparesAll);
     });
   }
 

@@ -1,0 +1,108 @@
+package io.berth.services.internal.gangs;
+
+import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.room.PodControllers;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pods that share an {@link ErrorClock}, as they are at one moment: a gang, or a single pod of a Job.
+ *
+ * @param id the gang's ID, or the pod's key
+ * @param placed the pods that have a node and are not leaving
+ */
+record ClockedJob(String id, @Nullable IndexedGroup gang, List<PodInfo> placed) {
+  private static final String JOB_SET_UID = "jobset.sigs.k8s.io/jobset-uid";
+  private static final List<String> REVISION_LABELS =
+      List.of("pod-template-hash", "controller-revision-hash", "leaderworkerset.sigs.k8s.io/template-revision-hash");
+
+  static ClockedJob of(IndexedGroup gang) {
+    return new ClockedJob(gang.id(), gang, gang.placed());
+  }
+
+  static ClockedJob ofSingle(PodInfo pod) {
+    return new ClockedJob(pod.key(), null, List.of(pod));
+  }
+
+  /** Returns the pod's group, unless that needs only one pod. */
+  static @Nullable IndexedGroup gangOf(Handle handle, PodInfo pod) {
+    return handle.podGroups().of(pod) instanceof IndexedGroup gang && (gang.root().minPods() > 1 || !gang.root().children().isEmpty())
+        ? gang
+        : null;
+  }
+
+  /** Returns a key that a pod shares with its replacement: the ID of its gang, the UID of its Job, or else the empty string. */
+  static String lineageOf(Handle handle, PodInfo pod) {
+    IndexedGroup gang = gangOf(handle, pod);
+    return gang == null ? WatchedJobs.jobOf(pod) : gang.id();
+  }
+
+  String lineage() {
+    return gang == null ? WatchedJobs.jobOf(placed.getFirst()) : id;
+  }
+
+  List<String> uids() {
+    return placed.stream().map(PodInfo::uid).toList();
+  }
+
+  /** Returns whether the job has nodes for all its required pods. */
+  boolean isWhole() {
+    return gang == null ? !placed.isEmpty() : gang.hasBoundMinimum();
+  }
+
+  /** Returns whether the job is whole, and would not be without these pods. */
+  boolean dependsOn(Predicate<PodInfo> pods) {
+    return isWhole() && (gang == null ? placed.stream().anyMatch(pods) : !gang.hasMinimumWithout(pods));
+  }
+
+  boolean hasSucceededMember() {
+    return gang != null && gang.runs.anyHasSucceeded();
+  }
+
+  /** Returns the {@link #templatesOf templates} of the placed and pending pods. */
+  Set<Integer> templates() {
+    return templatesOf(gang == null ? placed : Stream.concat(placed.stream(), gang.pending().stream()).toList());
+  }
+
+  /**
+   * Returns a hash for each kind of pod, which changes if a user corrects the job, and not if its operator restarts it. It covers the
+   * owner, its revision, and the images. Operators vary most other fields from pod to pod. The stored state has these hashes.
+   */
+  static Set<Integer> templatesOf(List<PodInfo> pods) {
+    return pods.stream().map(ClockedJob::templateOf).collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static int templateOf(PodInfo pod) {
+    PodSpec spec = pod.pod().getSpec();
+    OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
+    List<Object> parts = new ArrayList<>();
+    parts.add(controller == null ? "" : lastingOwnerOf(pod, controller));
+    REVISION_LABELS.forEach(label -> parts.add(pod.labels().getOrDefault(label, "")));
+    for (Container container : Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()).toList()) {
+      parts.add(String.valueOf(container.getImage()));
+      if (controller == null) { // no owner or revision shows that such a pod was corrected
+        parts.add(container.getCommand() + " " + container.getArgs());
+      }
+    }
+    return parts.hashCode();
+  }
+
+  /** A JobSet or LeaderWorkerSet restarts by replacing the controllers of its pods. */
+  private static String lastingOwnerOf(PodInfo pod, OwnerReference controller) {
+    return JobSetPods.isMember(pod) || pod.labels().containsKey(PodControllers.LEADER_WORKER_SET_LABEL)
+        ? pod.labels().getOrDefault(JOB_SET_UID, "")
+        : String.valueOf(controller.getUid());
+  }
+}

@@ -1,0 +1,146 @@
+package io.berth.services.internal.gangs;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.StartError;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time that one job has spent on its nodes with a {@link StartError}. No status shows when an error began, so the job is read every
+ * few seconds, and the time until the next reading counts for the error that it shows.
+ *
+ * <p>The time without a sandbox is counted apart, and may be four times as long. A pull or a large volume looks the same, so that time must
+ * not bring a job with a short error closer to its eviction. Nor may an earlier error cut a later pull short.
+ */
+final class ErrorClock {
+  /** The time for which a job must run for its errors to be forgotten. */
+  static final Duration RECOVERY = StartError.SHORT_RUN;
+  private static final int PERIODS_WITHOUT_SANDBOX = 4;
+
+  final boolean isOfGang;
+  final Set<Integer> templates;
+  final Instant started;
+  private Duration withError = Duration.ZERO;
+  private Duration withoutSandbox = Duration.ZERO;
+  private Counting counting = Counting.NOTHING;
+  private Instant readAt;
+  private @Nullable Culprit lastCulprit;
+  /** The placed pods at the last reading, by UID. */
+  private Map<String, Run> runs = Map.of();
+
+  /** The time that passes for a job. A stored format. */
+  enum Counting { NOTHING, ERROR, NO_SANDBOX }
+
+  /** A required pod, its error, and when that was last seen. */
+  record Culprit(PodInfo pod, StartError error, Instant seenAt) {}
+
+  /** Since when a pod has run without a restart; {@link Instant#MAX} if it does not run. */
+  private record Run(int restarts, Instant since) {}
+
+  /** A clock in the stored state. */
+  record Stored(String job, boolean gang, List<Integer> templates, Instant started, long errorSeconds, long noSandboxSeconds,
+      Counting counting, Instant readAt) {}
+
+  /** Creates a clock that has already counted this time with an error. */
+  ErrorClock(ClockedJob job, Duration withError, Instant now) {
+    isOfGang = job.gang() != null;
+    templates = job.templates();
+    started = now.minus(withError);
+    readAt = now;
+    this.withError = withError;
+  }
+
+  /** The clock of the last leader may have been ahead. */
+  ErrorClock(Stored stored, Instant now) {
+    isOfGang = stored.gang;
+    templates = Set.copyOf(stored.templates);
+    started = Collections.min(List.of(stored.started, now));
+    readAt = Collections.min(List.of(stored.readAt, now));
+    withError = Duration.ofSeconds(stored.errorSeconds);
+    withoutSandbox = Duration.ofSeconds(stored.noSandboxSeconds);
+    counting = stored.counting;
+  }
+
+  Stored toStored(String job) {
+    return new Stored(job, isOfGang, templates.stream().sorted().toList(), started, withError.toSeconds(), withoutSandbox.toSeconds(),
+        counting, readAt);
+  }
+
+  /** Adds the time since the last reading, and notes the error that keeps the job from working now. */
+  void read(@Nullable Culprit culprit, Instant now) {
+    Duration passed = Duration.between(readAt, now);
+    switch (counting) {
+      case ERROR -> withError = withError.plus(passed);
+      case NO_SANDBOX -> withoutSandbox = withoutSandbox.plus(passed);
+      case NOTHING -> {
+      }
+    }
+    readAt = now;
+    counting = Counting.NOTHING;
+    if (culprit != null) {
+      counting = culprit.error.lacksSandbox() ? Counting.NO_SANDBOX : Counting.ERROR;
+      lastCulprit = culprit;
+    }
+  }
+
+  /** Notes which pods run. A crash between two readings shows in the number of restarts. */
+  void noteRuns(List<PodInfo> placed, Predicate<PodInfo> isRunning, Instant now) {
+    Map<String, Run> latest = new HashMap<>();
+    for (PodInfo pod : placed) {
+      int restarts = StartError.restartsOf(pod.pod());
+      Run before = runs.get(pod.uid());
+      boolean continues = before != null && before.restarts == restarts && !before.since.isAfter(now);
+      Instant since = before != null && continues ? before.since : now;
+      latest.put(pod.uid(), new Run(restarts, isRunning.test(pod) ? since : Instant.MAX));
+    }
+    runs = latest;
+  }
+
+  boolean hasRecovered(PodInfo pod, Instant now) {
+    Run run = runs.get(pod.uid());
+    return run != null && !run.since.isAfter(now.minus(RECOVERY));
+  }
+
+  /** Returns whether any pod of the last reading has a UID that passes the test. */
+  boolean hadAny(Predicate<String> uids) {
+    return runs.keySet().stream().anyMatch(uids);
+  }
+
+  Instant readAt() {
+    return readAt;
+  }
+
+  /** Returns whether the job showed an error at the last reading. */
+  boolean isCounting() {
+    return counting != Counting.NOTHING;
+  }
+
+  /** Returns the time that has counted for this kind of error. */
+  Duration timeWith(StartError error) {
+    return error.lacksSandbox() ? withoutSandbox : withError;
+  }
+
+  /** Returns whether any kind of error has lasted for the period. */
+  boolean hasCounted(Duration period) {
+    return withError.compareTo(period) >= 0 || withoutSandbox.dividedBy(PERIODS_WITHOUT_SANDBOX).compareTo(period) >= 0;
+  }
+
+  /** Returns the latest error, unless it is long past. A container that keeps crashing runs between its errors. */
+  Optional<Culprit> culprit() {
+    return Optional.ofNullable(lastCulprit).filter(culprit -> culprit.seenAt.plus(RECOVERY).isAfter(readAt));
+  }
+
+  /** Returns whether the kind of the {@linkplain #culprit latest error} has lasted for the period. */
+  boolean isOverdue(Duration period) {
+    return culprit().map(Culprit::error)
+        .filter(error -> timeWith(error).dividedBy(error.lacksSandbox() ? PERIODS_WITHOUT_SANDBOX : 1).compareTo(period) >= 0).isPresent();
+  }
+}

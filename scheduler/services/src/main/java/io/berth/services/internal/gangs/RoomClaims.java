@@ -1,0 +1,220 @@
+package io.berth.services.internal.gangs;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiting jobs that would start in the room of stalled jobs, and which of those each of them needs.
+ *
+ * <p>The jobs are served one by one, each in a cluster in which the earlier ones have started. So two jobs that need one node each claim
+ * only one stalled gang of two nodes. A job gets the shortest prefix of the unclaimed stalled jobs that lets it start, less those that it
+ * can spare. A claim lasts without further trials, and is {@linkplain #confirm confirmed} before an eviction. A review has a fixed budget
+ * of trials, so its cost grows only with the size of one trial.
+ */
+final class RoomClaims {
+  /** The pods that the trials of one review try to place. The last job may exceed that. */
+  private static final int REVIEW_BUDGET = 300;
+  /** The trials, and the pods in them, for sparing stalled jobs that one job does not need. Beyond that, a needless one may be evicted. */
+  private static final int MOST_SPARING_TRIALS = 32;
+  private static final int MOST_SPARING_PODS = 4_000;
+  /** The stalled jobs of one claim are evicted together. Two trials for each of them would cost the square of a large claimant's size. */
+  private static final Duration CONFIRMATION_LASTS = Duration.ofSeconds(5);
+
+  private final UnplacedJobs waiting;
+  private final Rotation rotation = new Rotation(Duration.ZERO);
+  /** By the key of the waiting job, in the order in which the jobs start. */
+  private final Map<String, Claim> claims = new LinkedHashMap<>();
+  private final Map<String, Claim> byStalledJob = new HashMap<>();
+  /** By the key of the waiting job. */
+  private final Map<String, Instant> confirmedAt = new HashMap<>();
+  private int spent;
+
+  /**
+   * A waiting job's pods with their nodes, and the stalled jobs that must go for them. There are none if it fits into the room that other
+   * claims leave over.
+   */
+  private record Claim(String key, String name, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
+
+  RoomClaims(UnplacedJobs waiting) {
+    this.waiting = waiting;
+  }
+
+  /** Returns the IDs of the stalled jobs whose room is claimed. */
+  Set<String> claimed() {
+    return Set.copyOf(byStalledJob.keySet());
+  }
+
+  /** Returns the name of the job that waits for the stalled job's room. */
+  Optional<String> claimantOf(String id) {
+    return Optional.ofNullable(byStalledJob.get(id)).map(Claim::name);
+  }
+
+  /** Drops the claims whose jobs have changed, and tries the next waiting jobs. */
+  void review(List<ClockedJob> stalled, List<PodInfo> jobs, Instant now) {
+    Set<String> before = claimed();
+    Map<String, List<String>> podsById = stalled.stream().collect(Collectors.toMap(ClockedJob::id, ClockedJob::uids));
+    Set<String> keys = jobs.stream().map(waiting::keyOf).collect(Collectors.toSet());
+    List<Claim> outdated = claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim)
+        || !claim.needed.stream().allMatch(job -> job.uids().equals(podsById.get(job.id())))).toList();
+    drop(outdated);
+
+    // The grace periods of the jobs that were claimed before are running, so they and their claimants come first.
+    List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id()))
+        .sorted(Comparator.comparing(job -> !before.contains(job.id()))).toList());
+    Set<String> dropped = outdated.stream().map(Claim::key).collect(Collectors.toSet());
+    List<PodInfo> open = unclaimed.isEmpty() ? List.of() : jobs.stream().filter(job -> !claims.containsKey(waiting.keyOf(job))).toList();
+    List<PodInfo> next = Stream.concat(open.stream().filter(job -> dropped.contains(waiting.keyOf(job))),
+        rotation.next(open, waiting::keyOf, now).stream()).distinct().toList();
+    spent = 0;
+    for (int i = 0; i < next.size() && !unclaimed.isEmpty() && spent < REVIEW_BUDGET; i++) {
+      rotation.tried(waiting.keyOf(next.get(i)), now);
+      Claim claim = new Search(next.get(i), claims.values()).claimAmong(unclaimed);
+      if (claim != null) {
+        claims.put(claim.key, claim);
+        claim.needed.forEach(job -> byStalledJob.put(job.id(), claim));
+        unclaimed.removeIf(job -> byStalledJob.containsKey(job.id()));
+      }
+    }
+    if (byStalledJob.isEmpty()) {
+      claims.clear();
+    }
+  }
+
+  /** Drops the claim on a stalled job, unless its claimant would start with that job's room, and not without it. */
+  void confirm(String id, Instant now) {
+    Claim claim = byStalledJob.get(id);
+    if (claim == null) {
+      return;
+    }
+    boolean isRecent = confirmedAt.getOrDefault(claim.key, Instant.MIN).plus(CONFIRMATION_LASTS).isAfter(now);
+    if (!stillWaits(claim) || (!isRecent && !needs(claim, id))) {
+      drop(List.of(claim));
+    } else if (!isRecent) {
+      confirmedAt.put(claim.key, now);
+    }
+  }
+
+  private boolean needs(Claim claim, String id) {
+    var search = new Search(claim.job, claims.values().stream().filter(other -> !other.key.equals(claim.key)).toList());
+    return search.startsWithout(claim.needed) && !search.startsWithout(claim.needed.stream().filter(job -> !job.id().equals(id)).toList());
+  }
+
+  private boolean stillWaits(Claim claim) {
+    return waiting.isWaiting(claim.job) && claim.placed.stream().allMatch(waiting::isWaiting);
+  }
+
+  /** The jobs that fit into left-over room may have counted on that of these claims. */
+  private void drop(List<Claim> outdated) {
+    for (Claim claim : outdated) {
+      claims.remove(claim.key);
+      confirmedAt.remove(claim.key);
+      claim.needed.forEach(job -> byStalledJob.remove(job.id()));
+    }
+    if (outdated.stream().anyMatch(claim -> !claim.needed.isEmpty())) {
+      claims.values().removeIf(claim -> claim.needed.isEmpty());
+    }
+  }
+
+  /** The trials of one waiting job, in a cluster in which other claims have been served. */
+  private final class Search {
+    private final PodInfo job;
+    private final int size;
+    private final List<PodInfo> gone = new ArrayList<>();
+    private final List<PodInfo> started = new ArrayList<>();
+    /** The job's pods with their nodes in the last trial in which it has started. */
+    private List<PodInfo> placed = List.of();
+    private int sparingTrials;
+
+    Search(PodInfo job, Collection<Claim> served) {
+      this.job = job;
+      size = Math.max(1, waiting.podsOf(job).size());
+      sparingTrials = Math.clamp(MOST_SPARING_PODS / size, 2, MOST_SPARING_TRIALS);
+      for (Claim claim : served) {
+        claim.needed.forEach(stalled -> gone.addAll(stalled.placed()));
+        if (stillWaits(claim)) {
+          started.addAll(claim.placed);
+        }
+      }
+    }
+
+    boolean startsWithout(Collection<ClockedJob> stalled) {
+      spent += size;
+      List<PodInfo> all = Stream.concat(gone.stream(), stalled.stream().flatMap(each -> each.placed().stream())).toList();
+      Optional<List<PodInfo>> fit = waiting.place(job, all, started);
+      placed = fit.orElse(placed);
+      return fit.isPresent();
+    }
+
+    @Nullable Claim claimAmong(List<ClockedJob> unclaimed) {
+      if (!startsWithout(unclaimed)) {
+        return null;
+      }
+      List<ClockedJob> needed = shortestPrefixOf(unclaimed);
+      if (needed.size() > 1) {
+        needed = onlyNeeded(needed);
+      }
+      return new Claim(waiting.keyOf(job), waiting.nameOf(job), job, placed, needed);
+    }
+
+    /** Most jobs need none or one, so the length doubles from there before it is bisected. */
+    private List<ClockedJob> shortestPrefixOf(List<ClockedJob> enough) {
+      int tooFew = -1;
+      int suffices = enough.size();
+      while (suffices - tooFew > 1) {
+        int length = Math.min(Math.max(tooFew + 1, 2 * tooFew), (tooFew + suffices) / 2);
+        if (startsWithout(enough.subList(0, length))) {
+          suffices = length;
+        } else {
+          tooFew = length;
+        }
+      }
+      return List.copyOf(enough.subList(0, suffices));
+    }
+
+    /** Jobs on other nodes matter only for a limit or a rule about neighbours. The last of the shortest prefix is always needed. */
+    private List<ClockedJob> onlyNeeded(List<ClockedJob> prefix) {
+      Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+      List<ClockedJob> near = Stream.concat(
+          prefix.subList(0, prefix.size() - 1).stream()
+              .filter(each -> each.placed().stream().map(PodInfo::nodeName).anyMatch(nodes::contains)),
+          Stream.of(prefix.getLast())).toList();
+      List<ClockedJob> enough = near.size() < prefix.size() && startsWithout(near) ? near : prefix;
+      Map<String, ClockedJob> needed = new LinkedHashMap<>();
+      enough.forEach(each -> needed.put(each.id(), each));
+      spare(enough.subList(0, enough.size() - 1), needed);
+      return List.copyOf(needed.values());
+    }
+
+    /** Takes all the candidates out of the needed jobs if that is possible, and otherwise tries each half. */
+    private void spare(List<ClockedJob> candidates, Map<String, ClockedJob> needed) {
+      if (candidates.isEmpty() || sparingTrials == 0) {
+        return;
+      }
+      sparingTrials--;
+      Set<String> ids = new HashSet<>();
+      candidates.forEach(each -> ids.add(each.id()));
+      if (startsWithout(needed.keySet().stream().filter(id -> !ids.contains(id)).map(id -> requireNonNull(needed.get(id))).toList())) {
+        ids.forEach(needed::remove);
+      } else if (candidates.size() > 1) {
+        spare(candidates.subList(0, candidates.size() / 2), needed);
+        spare(candidates.subList(candidates.size() / 2, candidates.size()), needed);
+      }
+    }
+  }
+}

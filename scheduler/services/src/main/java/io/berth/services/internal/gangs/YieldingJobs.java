@@ -1,0 +1,147 @@
+package io.berth.services.internal.gangs;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.state.StoredState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The jobs that were evicted because they could not start. Their replacements will probably fail too, so for one period they let waiting
+ * jobs pass, unless they have a new template. They are held before the scheduling queue, where they evict nothing and get no turn. That
+ * gate opens only while a replacement fits into free room that no other job can use.
+ */
+final class YieldingJobs {
+  private static final Duration LONGEST_STORED = Duration.ofDays(1);
+
+  private final Handle handle;
+  private final StoredState storedState;
+  private final UnplacedJobs waiting;
+  private final Rotation rotation = new Rotation(Duration.ZERO);
+  /** By the {@linkplain ClockedJob#lineageOf lineage}. */
+  private final Map<String, Yield> yields = new TreeMap<>();
+
+  /**
+   * A job's lineage, the kubelet's reason, and the end of the period. Also its form in the stored state.
+   *
+   * @param templates those of the evicted pods; empty if they are unknown
+   */
+  record Yield(String job, List<Integer> templates, String reason, Instant until) {}
+
+  /** An entry of the part {@code yieldingGangs}, which older versions write. */
+  record StoredGang(String gang, String reason, Instant until) {}
+
+  /** A yielding job whose replacement waits for a node. */
+  private record Replacement(Yield entry, List<PodInfo> pending) {}
+
+  YieldingJobs(Handle handle, StoredState storedState, UnplacedJobs waiting, Runnable onRestored) {
+    this.handle = handle;
+    this.storedState = storedState;
+    this.waiting = waiting;
+    storedState.add("yieldingJobs", Yield.class, () -> List.copyOf(yields.values()),
+        entries -> entries.forEach(stored -> restore(stored, onRestored)));
+    storedState.add("yieldingGangs", StoredGang.class, List::of,
+        entries -> entries.forEach(stored -> restore(new Yield(stored.gang, List.of(), stored.reason, stored.until), onRestored)));
+  }
+
+  private void restore(Yield stored, Runnable onRestored) {
+    begin(new Yield(stored.job, stored.templates, stored.reason, storedState.atMost(LONGEST_STORED, stored.until)));
+    onRestored.run();
+  }
+
+  void begin(Yield entry) {
+    yields.put(entry.job, entry);
+    close(entry);
+    storedState.changed();
+  }
+
+  boolean isEmpty() {
+    return yields.isEmpty();
+  }
+
+  boolean contains(PodInfo pod) {
+    return !yields.isEmpty() && yields.containsKey(ClockedJob.lineageOf(handle, pod));
+  }
+
+  /** Opens or closes the gates. The test returns whether any other job would start in the room that is free or coming free. */
+  void review(BooleanSupplier othersCanStart, Instant now) {
+    Map<String, List<PodInfo>> pendingByJob = yields.isEmpty() ? Map.of() : pendingSinglePods();
+    List<Replacement> replacements = new ArrayList<>();
+    for (Yield entry : List.copyOf(yields.values())) {
+      IndexedGroup gang = index().withId(entry.job);
+      List<PodInfo> pending = gang == null ? pendingByJob.getOrDefault(entry.job, List.of()) : gang.pending();
+      boolean hasStarted = !index().hasHold(entry.job) && pending.isEmpty() && (gang == null || gang.hasMinimum());
+      boolean isCorrected = !entry.templates.isEmpty() && !ClockedJob.templatesOf(pending).stream().allMatch(entry.templates::contains);
+      if (hasStarted || isCorrected || !now.isBefore(entry.until)) {
+        yields.remove(entry.job);
+        storedState.changed();
+        open(entry, pending);
+      } else if (pending.isEmpty()) {
+        close(entry);
+      } else {
+        replacements.add(new Replacement(entry, pending));
+      }
+    }
+    if (!replacements.isEmpty() && othersCanStart.getAsBoolean()) {
+      replacements.forEach(replacement -> setGate(replacement, false));
+      return;
+    }
+    // An open gate closes again unless this review finds room for the job.
+    Map<String, Boolean> fits = new HashMap<>();
+    for (Replacement replacement : rotation.next(replacements, each -> each.entry.job, now)) {
+      rotation.tried(replacement.entry.job, now);
+      fits.put(replacement.entry.job, wouldStart(replacement));
+    }
+    replacements.forEach(replacement -> setGate(replacement, fits.getOrDefault(replacement.entry.job, false)));
+  }
+
+  private Map<String, List<PodInfo>> pendingSinglePods() {
+    Map<String, List<PodInfo>> byJob = new HashMap<>();
+    handle.podWaits().stream().map(PodWait::pod)
+        .filter(pod -> pod.nodeName().isEmpty() && yields.containsKey(WatchedJobs.jobOf(pod)))
+        .forEach(pod -> byJob.computeIfAbsent(WatchedJobs.jobOf(pod), _ -> new ArrayList<>()).add(pod));
+    return byJob;
+  }
+
+  private boolean wouldStart(Replacement replacement) {
+    boolean wasClosed = index().setHold(replacement.entry.job, null); // the trial would meet the gate too
+    boolean fits = waiting.wouldStartNow(replacement.pending.getFirst());
+    if (wasClosed) {
+      close(replacement.entry);
+    }
+    return fits;
+  }
+
+  /** Pods that are in the scheduling queue meet a closed gate when they are activated. */
+  private void setGate(Replacement replacement, boolean isOpen) {
+    if (isOpen) {
+      open(replacement.entry, replacement.pending);
+    } else if (!close(replacement.entry)) {
+      handle.activator().activate(replacement.pending);
+    }
+  }
+
+  private void open(Yield entry, List<PodInfo> pending) {
+    index().setHold(entry.job, null);
+    handle.activator().activate(pending);
+  }
+
+  /** Returns whether the gate was closed already. */
+  private boolean close(Yield entry) {
+    return index().setHold(entry.job,
+        "its last pods could not start (" + entry.reason + "), so it takes only room that no other job waits for until "
+            + entry.until + "; correct the cause that their events name");
+  }
+
+  private PodGroupIndex index() {
+    return PodGroupIndex.of(handle);
+  }
+}
