@@ -49,7 +49,7 @@ public record StartError(String container, String reason) {
   private static final String CRASH_LOOP = "CrashLoopBackOff";
   private static final StartError NO_SANDBOX = new StartError("", "PodSandboxNotReady");
 
-  /** Returns the first error in the pod's status. */
+  /** Returns the first error in the pod's status. A pod that has ended or is being deleted has none. */
   public static Optional<StartError> of(Pod pod) {
     PodStatus status = pod.getStatus();
     if (status == null) {
@@ -59,8 +59,29 @@ public record StartError(String container, String reason) {
     if ((!lacksSandbox && !anyFails(status.getInitContainerStatuses()) && !anyFails(status.getContainerStatuses())) || runs(pod)) {
       return Optional.empty();
     }
+    if (pod.isMarkedForDeletion() || PodPhases.isFinished(status) || (lacksSandbox && hasStoppedForGood(pod))) {
+      return Optional.empty();
+    }
     return ofInitContainers(pod).or(() -> mainStatusesOf(pod).flatMap(container -> of(container).stream()).findFirst())
         .or(() -> lacksSandbox ? Optional.of(NO_SANDBOX) : Optional.empty());
+  }
+
+  /** A kubelet stops the sandbox of a pod that has ended, but reports the final phase only when it has unprepared the pod's devices. */
+  private static boolean hasStoppedForGood(Pod pod) {
+    String policy = pod.getSpec() == null ? null : pod.getSpec().getRestartPolicy();
+    List<ContainerStatus> main = mainStatusesOf(pod).toList();
+    for (ContainerStatus container : main) {
+      ContainerStateTerminated end = endIn(container.getState());
+      if (end == null || !("Never".equals(policy) || ("OnFailure".equals(policy) && !hasFailed(end)))) {
+        return false;
+      }
+    }
+    return !main.isEmpty();
+  }
+
+  /** Returns whether the container has run, and keeps crashing. */
+  public boolean isCrash() {
+    return reason.equals(CRASH_LOOP);
   }
 
   /** Returns whether the pod's only error is that it has no sandbox. */
@@ -90,7 +111,11 @@ public record StartError(String container, String reason) {
   /** Returns whether the container has crashed, and has done so before. The kubelet shows {@code CrashLoopBackOff} only a minute later. */
   public static boolean hasCrashedAgain(ContainerStatus container) {
     ContainerStateTerminated end = endIn(container.getState());
-    return end != null && restartsOf(container) > 0 && Objects.requireNonNullElse(end.getExitCode(), 0) != 0;
+    return end != null && restartsOf(container) > 0 && hasFailed(end);
+  }
+
+  private static boolean hasFailed(ContainerStateTerminated end) {
+    return Objects.requireNonNullElse(end.getExitCode(), 0) != 0;
   }
 
   private static int restartsOf(ContainerStatus container) {

@@ -87,4 +87,24 @@ class StartErrorTest {
 
     assertThat(StartError.of(pod).isPresent()).isEqualTo(isError);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Succeeded, Never, 0, false, false",
+    "Failed, OnFailure, 1, false, false",
+    "Running, Always, 137, true, false",
+    "Running, Never, 1, false, false",
+    "Running, OnFailure, 0, false, false",
+    "Running, OnFailure, 255, false, true",
+    "Running, Always, 0, false, true"})
+  void aStoppedPodHasAnErrorOnlyIfItShouldRunAgain(String phase, String policy, int exitCode, boolean isDeleted, boolean isError) {
+    ContainerStatus stopped = new ContainerStatusBuilder().withName("main").withRestartCount(3)
+        .withNewState().withNewTerminated().withExitCode(exitCode).endTerminated().endState().build();
+
+    Pod pod = podWith(stopped, "PodReadyToStartContainers").edit()
+        .withNewMetadata().withDeletionTimestamp(isDeleted ? "2026-01-01T00:00:00Z" : null).endMetadata()
+        .editSpec().withRestartPolicy(policy).endSpec().editStatus().withPhase(phase).endStatus().build();
+
+    assertThat(StartError.of(pod).isPresent()).isEqualTo(isError);
+  }
 }
