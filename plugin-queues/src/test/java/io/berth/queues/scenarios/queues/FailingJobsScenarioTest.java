@@ -185,6 +185,25 @@ final class FailingJobsScenarioTest {
         .after(ofMinutes(110)).then(evicted()).run();
   }
 
+  /** The workers of a PyTorchJob have such an init container. */
+  @ParameterizedTest
+  @CsvSource({"CrashLoopBackOff, 0", "ImagePullBackOff, 1"})
+  void anInitContainerMayGiveUpOnAPeerThatIsLoading(String reason, int evictions) {
+    var notReached = new ContainerStatusBuilder().withNewState().withNewWaiting().withReason("PodInitializing").endWaiting().endState();
+    var loads = new ContainerStatusBuilder().withName("init").withNewState().withNewRunning().endRunning().endState().build();
+    var fails = new ContainerStatusBuilder().withName("init").withNewState().withNewWaiting().withReason(reason).endWaiting().endState()
+        .build();
+    var init = new ContainerBuilder().withName("init").build();
+    besideWaiter(nodes(2).kubelets(options -> options.withStartDelay(ofHours(100))), member(0).initContainers(init),
+        member(1).initContainers(init))
+        .when("one member loads, and the other fails", stage -> {
+          var main = notReached.withName(stored(stage, "g0").getSpec().getContainers().getFirst().getName()).build();
+          status("g0", status -> status.withInitContainerStatuses(loads).withContainerStatuses(main)).accept(stage);
+          status("g1", status -> status.withInitContainerStatuses(fails).withContainerStatuses(main)).accept(stage);
+        })
+        .after(ofHours(3)).then(gangEvictions(evictions)).run();
+  }
+
   @Test
   void aCrashingSpareMemberCostsTheGangNothing() {
     besideWaiter(nodes(3), member(0), member(1), crashingAfter("20s").apply(member(2))).after(ofHours(3)).then(evicted())

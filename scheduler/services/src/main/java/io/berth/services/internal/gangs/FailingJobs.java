@@ -196,15 +196,15 @@ final class FailingJobs {
   }
 
   /**
-   * A missing sandbox is blamed only if the job could do without the pods that have other errors. Workers crash when they give up on a
-   * peer, so the errors of running pods do not count while a required pod is still starting.
+   * A missing sandbox is blamed only if the job could do without the pods that have other errors. Workers and their init containers
+   * crash when they give up on a peer, so crashes do not count while a required pod is still starting.
    */
   private @Nullable Culprit culpritIn(ClockedJob job, Instant now) {
     Map<String, StartError> errors = new HashMap<>();
     boolean awaitsPeer = job.dependsOn(pod -> StartError.isStarting(pod.pod()));
     job.placed().stream().filter(pod -> failingPods.containsKey(pod.uid()) && isReporting(pod))
-        .filter(pod -> !awaitsPeer || !"Running".equals(pod.pod().getStatus().getPhase()))
-        .forEach(pod -> StartError.of(pod.pod()).ifPresent(error -> errors.put(pod.uid(), error)));
+        .forEach(pod -> StartError.of(pod.pod()).filter(error -> !(awaitsPeer && error.isCrash()))
+            .ifPresent(error -> errors.put(pod.uid(), error)));
     if (errors.isEmpty() || !job.dependsOn(pod -> errors.containsKey(pod.uid()))) {
       return null;
     }
