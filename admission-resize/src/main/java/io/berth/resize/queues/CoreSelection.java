@@ -3,7 +3,7 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.objects.internal.workloads.LeaderLabels;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.resize.queues.GangCores.Minimum;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,7 +79,7 @@ final class CoreSelection {
   }
 
   static boolean isLeader(QueuePod pod) {
-    return !LeaderLabels.find(pod.job()::label).isEmpty();
+    return !Operators.leaderLabel(pod.job()::label).isEmpty();
   }
 
   static QueueAmounts sizeOf(Stream<Member> members) {

@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.LabelWarnings;
-import io.berth.objects.internal.workloads.LeaderLabels;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;
@@ -12,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +28,6 @@ final class JobResolution {
   private static final String SEMI_PREEMPTIBLE = "semi-preemptible";
   /** The annotation by which a simulation marks a Deployment that stands for a custom workload. */
   private static final String STAND_IN = AnnotationKeys.CUSTOM_WORKLOAD;
-  private static final Map<String, String> DEFAULT_CLASSES =
-      Map.of("apps/Deployment", "inference", "serving.knative.dev/Service", "inference", "kubeflow.org/Notebook", "build");
-  /** Owners that only start other workloads, whose labels come first. */
-  private static final Set<String> LAUNCHERS = Set.of("batch/CronJob", "argoproj.io/Workflow", "trainer.kubeflow.org/TrainJob",
-      "nvidia.com/DynamoGraphDeployment", "run.ai/TrainingWorkload", "run.ai/InferenceWorkload", "run.ai/DistributedWorkload",
-      "run.ai/InteractiveWorkload", "run.ai/DistributedInferenceWorkload");
   private static final Value NONE = new Value("", "");
 
   private final QueuePod pod;
@@ -70,7 +67,7 @@ final class JobResolution {
     this.chain = owners.chain(own.owner());
     for (int i = chain.owners().size() - 1; i >= 0; i--) {
       workloads.add(0, chain.owners().get(i));
-      if (!LAUNCHERS.contains(workloads.get(0).ref().groupKind())) {
+      if (!Operators.groupKindHas(workloads.get(0).ref().groupKind(), KindTrait.LAUNCHER)) {
         break;
       }
     }
@@ -126,7 +123,7 @@ final class JobResolution {
     }
     OwnerRef gang = PodJob.gangOwner(chain);
     String pods = PodJob.gangAnnotations(chain).getOrDefault(KaiPodGroup.MIN_MEMBER, "");
-    return gang == null || gang.kind().equals("JobSet") || !pods.matches("\\d{1,9}") ? null
+    return gang == null || gang.kind().equals(JobSetPods.KIND) || !pods.matches("\\d{1,9}") ? null
         : new GangCores.Minimum(gang.key(), Integer.parseInt(pods), null, List.of());
   }
 
@@ -167,7 +164,7 @@ final class JobResolution {
   private Priority priority(boolean decidesPreemptibility) {
     Value ofGroup = ofGroup("priorityClassName", group == null ? null : group.spec().priorityClassName());
     List<Value> named = !ofGroup.text.isEmpty() ? List.of(ofGroup) : List.of(
-        workloadKind().startsWith("ray.io/") ? ownerLabel("ray.io/priority-class-name") : NONE,
+        RayPods.ownsGroupKind(workloadKind()) ? ownerLabel(RayPods.PRIORITY_LABEL) : NONE,
         ownerLabel("priorityClassName"),
         podLabel("priorityClassName"),
         new Value(own.priorityClass(), "spec.priorityClassName of the pod"));
@@ -201,13 +198,12 @@ final class JobResolution {
     Owners.Owner workload = workloads.get(0);
     String standsFor = workload.annotations().get(STAND_IN);
     String kind = standsFor == null ? workload.ref().kind() : standsFor.replaceFirst("/.*", "");
-    return new Value(standsFor == null ? DEFAULT_CLASSES.getOrDefault(workloadKind(), "train") : defaultClassOfKind(kind),
-        "the default for kind " + kind);
-  }
-
-  private static String defaultClassOfKind(String kind) {
-    return DEFAULT_CLASSES.entrySet().stream().filter(entry -> entry.getKey().endsWith("/" + kind)).map(Map.Entry::getValue)
-        .findFirst().orElse("train");
+    Predicate<KindTrait> has = trait -> standsFor == null ? Operators.groupKindHas(workloadKind(), trait) : Operators.kindHas(kind, trait);
+    String source = "the default for kind " + kind;
+    if (has.test(KindTrait.INFERENCE)) {
+      return new Value("inference", source);
+    }
+    return new Value(has.test(KindTrait.BUILD) ? "build" : "train", source);
   }
 
   private String workloadKind() {
@@ -215,7 +211,7 @@ final class JobResolution {
   }
 
   private String leaderLabel() {
-    String key = LeaderLabels.find(own::label);
+    String key = Operators.leaderLabel(own::label);
     return key.isEmpty() ? "" : "label " + key + " of the pod";
   }
 

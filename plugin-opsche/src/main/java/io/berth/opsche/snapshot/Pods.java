@@ -5,8 +5,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.objects.internal.workloads.LeaderWorkerSetPods;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.objects.internal.workloads.ReplicaNames;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -94,10 +96,10 @@ public final class Pods {
 
   /** Returns the reasons why an operator would not take the move of a pod with these labels well. */
   public static List<Pin> operatorPins(Map<String, String> labels) {
-    if ("head".equals(labels.get("ray.io/node-type"))) {
+    if (RayPods.marksHead(labels)) {
       return List.of(Pin.RAY_HEAD);
     }
-    if (labels.containsKey("leaderworkerset.sigs.k8s.io/name")) {
+    if (labels.containsKey(LeaderWorkerSetPods.NAME_LABEL)) {
       return List.of(Pin.LEADER_OR_WORKER);
     }
     return "true".equals(labels.get("kueue.x-k8s.io/managed")) ? List.of(Pin.KUEUE) : List.of();
@@ -105,7 +107,7 @@ public final class Pods {
 
   /** A Ray cluster survives the move of a worker, so a worker counts as a session only if it is annotated as one. */
   public static boolean isSession(PodInfo pod) {
-    boolean rayWorker = "worker".equals(pod.labels().get("ray.io/node-type")) && annotation(pod, AnnotationKeys.SESSION).isEmpty();
+    boolean rayWorker = RayPods.isWorker(pod) && annotation(pod, AnnotationKeys.SESSION).isEmpty();
     return !rayWorker && LongRunning.isSession(pod);
   }
 

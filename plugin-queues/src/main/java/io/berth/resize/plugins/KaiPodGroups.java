@@ -17,6 +17,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.objects.internal.workloads.RayPods;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.formats.GroupObjects;
@@ -60,9 +63,6 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private static final String SUBGROUP = "kai.scheduler/subgroup-name";
   private static final String OWNER_LINK = "owner ";
   private static final int MAX_DEPTH = 32;
-  /** The API groups of the workloads whose minimum the pod-grouper reads from their spec. Berth reads only the metadata of owners. */
-  private static final Set<String> OPERATORS = Set.of("kubeflow.org", "trainer.kubeflow.org", "ray.io", "jobset.x-k8s.io",
-      "leaderworkerset.x-k8s.io", "grove.io", "nvidia.com", "serving.knative.dev", "amlarc.azureml.com");
 
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -261,7 +261,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
         Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream).map(OwnerReference::getApiVersion));
     List<String> apiGroups =
         versions.filter(Objects::nonNull).map(version -> version.substring(0, Math.max(0, version.indexOf('/')))).toList();
-    if (apiGroups.stream().anyMatch(OPERATORS::contains)) {
+    if (apiGroups.stream().anyMatch(apiGroup -> Operators.groupHas(apiGroup, KindTrait.MINIMUM_IN_SPEC))) {
       return Grouping.NEEDED;
     }
     // The API group of a custom resource must have a dot, and those of built-in workloads have none.
@@ -306,7 +306,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       PodGroupInfo.Builder root = PodGroupInfo.builder(owner.kind(), pod.namespace() + "/" + owner.name());
       int minimum = GroupObjects.number(annotations, KaiPodGroup.MIN_MEMBER, 1);
       constrain.accept(root, annotations);
-      if (owner.kind().equals("JobSet") && annotations.containsKey(KaiPodGroup.MIN_MEMBER)) {
+      if (owner.kind().equals(JobSetPods.KIND) && annotations.containsKey(KaiPodGroup.MIN_MEMBER)) {
         return jobSets.resolve(owner, pod.pod().getMetadata().getOwnerReferences().get(0).getName(), root, minimum, constrain);
       }
       return GroupObjects.flat(root.minPods(minimum).build());

@@ -6,6 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
@@ -25,9 +27,6 @@ import java.util.stream.Stream;
  * head, an MPI launcher or a master, all other pods of its workload. A pod that has changed is filed at the next question.
  */
 public final class Dependents {
-  /** The kinds whose launcher and workers have different controllers. Any other top owner, such as a workflow, may run unrelated jobs. */
-  private static final Set<String> WITH_SEVERAL_CONTROLLERS = Set.of("MPIJob", "JobSet", "TrainJob");
-
   private final Handle handle;
   private final ShortcutCheck shortcutCheck;
   private final SchedulerQueues queues;
@@ -129,7 +128,7 @@ public final class Dependents {
     if (simulated != null) {
       return new Parent(queue, List.of(pod.namespace(), simulated));
     }
-    if (top != null && WITH_SEVERAL_CONTROLLERS.contains(top.kind())) {
+    if (top != null && Operators.kindHas(top.kind(), KindTrait.SEVERAL_CONTROLLERS)) {
       return new Parent(queue, List.of(top.kind(), top.namespace(), top.name()));
     }
     String group = job.membership().podGroup();

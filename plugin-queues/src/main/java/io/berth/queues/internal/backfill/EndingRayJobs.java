@@ -4,19 +4,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventSink;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.resize.queues.OwnerRef;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +20,6 @@ import org.jspecify.annotations.Nullable;
  * pod of one is known. Without the right to do so, none is known.
  */
 final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
-  private static final ResourceKind<GenericKubernetesResource> KIND =
-      new ResourceKind<>("ray.io", "v1", "rayjobs", "RayJob", true, GenericKubernetesResource.class);
-  private static final String HEAD = "head";
-  private static final String WORKERS = "workers";
-  private static final Map<String, Set<String>> DELETED_ROLES =
-      Map.of("DeleteCluster", Set.of(HEAD, WORKERS), "DeleteSelf", Set.of(HEAD, WORKERS), "DeleteWorkers", Set.of(WORKERS));
-
   private final Handle handle;
   private final BackfillQueueView queues;
   private final Runnable onChange;
@@ -54,21 +43,20 @@ final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
     }
     watchFor(pod); // the queues report no new owner of a pod that they do not count
     ObjectKey job = jobOf(pod);
-    return job != null
-        && endingRoles.getOrDefault(job, Set.of()).contains("worker".equals(pod.labels().get("ray.io/node-type")) ? WORKERS : HEAD);
+    return job != null && endingRoles.getOrDefault(job, Set.of()).contains(RayPods.roleOf(pod));
   }
 
   /** Opens the watch if the pod is a RayJob's. A new leader needs the list before its first question, when it continues the turns. */
   void watchFor(PodInfo pod) {
     if (!watching && jobOf(pod) != null) {
       watching = true;
-      handle.watch(KIND.all(), this);
+      handle.watch(RayPods.JOBS.all(), this);
     }
   }
 
   private @Nullable ObjectKey jobOf(PodInfo pod) {
-    OwnerRef owner = pod.labels().containsKey("ray.io/cluster") ? queues.topOwner(pod) : null;
-    return owner != null && owner.kind().equals(KIND.kind()) ? new ObjectKey(pod.namespace(), owner.name()) : null;
+    OwnerRef owner = pod.labels().containsKey(RayPods.CLUSTER_LABEL) ? queues.topOwner(pod) : null;
+    return owner != null && owner.kind().equals(RayPods.JOBS.kind()) ? new ObjectKey(pod.namespace(), owner.name()) : null;
   }
 
   private void set(GenericKubernetesResource job, Set<String> roles) {
@@ -80,24 +68,7 @@ final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
 
   @Override
   public void added(GenericKubernetesResource job) {
-    set(job, policiesOnSuccess(fieldsOf(job.getAdditionalProperties().get("spec")))
-        .flatMap(policy -> DELETED_ROLES.getOrDefault(String.valueOf(policy), Set.of()).stream()).collect(Collectors.toSet()));
-  }
-
-  /** A {@code deletionStrategy} has either {@code deletionRules}, or {@code onSuccess} and {@code onFailure}. Source: KubeRay 1.8. */
-  private static Stream<@Nullable Object> policiesOnSuccess(Map<?, ?> spec) {
-    if (!(spec.get("deletionStrategy") instanceof Map<?, ?> strategy)) {
-      return Objects.equals(spec.get("shutdownAfterJobFinishes"), true) ? Stream.of("DeleteCluster") : Stream.empty();
-    }
-    Stream<Map<?, ?>> rules = strategy.get("deletionRules") instanceof List<?> list
-        ? list.stream().<Map<?, ?>>map(EndingRayJobs::fieldsOf)
-            .filter(rule -> "SUCCEEDED".equals(fieldsOf(rule.get("condition")).get("jobStatus")))
-        : Stream.of(fieldsOf(strategy.get("onSuccess")));
-    return rules.map(rule -> rule.get("policy"));
-  }
-
-  private static Map<?, ?> fieldsOf(@Nullable Object tree) {
-    return tree instanceof Map<?, ?> fields ? fields : Map.of();
+    set(job, RayPods.rolesDeletedOnSuccess(job));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.Predecessor;
@@ -26,7 +27,6 @@ import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -64,7 +64,6 @@ final class GangMemberHolds {
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
-  private static final String VOLCANO_JOB_LABEL = "volcano.sh/job-name";
 
   private final Handle handle;
   private final HeldRoom held;
@@ -361,18 +360,9 @@ final class GangMemberHolds {
     return comesBack ? null : "the gang's owner does not replace its members";
   }
 
-  /**
-   * Returns whether the pod has failed under an owner that recovers by deleting all pods and creating them again. A JobSet lets the pod's
-   * Job fail for that, a Volcano Job may have a policy for it, and a LeaderWorkerSet reacts to the restart of a container. Job and
-   * PodGroup may be gone in between.
-   */
+  /** Job and PodGroup may be gone during such a restart. */
   private static boolean restartsItsGroup(PodInfo pod) {
-    boolean failed = !pod.terminating() || Evictor.isDisrupted(pod);
-    if (pod.labels().containsKey(PodControllers.LEADER_WORKER_SET_LABEL)) {
-      return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
-          .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
-    }
-    return failed && (JobSetPods.isMember(pod) || pod.labels().containsKey(VOLCANO_JOB_LABEL));
+    return Operators.restartsGroupOf(pod, !pod.terminating() || Evictor.isDisrupted(pod));
   }
 
   /**

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.services.internal.base.WatchedJobs;
@@ -26,8 +27,6 @@ import java.util.function.Consumer;
  * their parallel pods. Jobs are watched from the first such JobSet on, at the latest.
  */
 public final class JobSets {
-  private static final String PREFIX = "jobset.sigs.k8s.io/";
-
   private final WatchedJobs jobs;
   private final Consumer<String> jobChanged;
   /** By {@code namespace/name} of the JobSet, and then by name. */
@@ -67,7 +66,7 @@ public final class JobSets {
       invalidate(key); // the succeeded pods of other Jobs may have been read before the JobSet was known
     }
     Subgroups subgroups = built.computeIfAbsent(key, _ -> build(parts, constrain));
-    boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
+    boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, JobSetPods.ALL_JOBS_LABEL, 0);
     root.children(subgroups.replicated, allExist ? Math.min(needed, subgroups.replicated.size()) : needed);
     return new PodGroupSource.Resolution.Member(root.build(), requireNonNull(subgroups.leaves.get(job)));
   }
@@ -90,11 +89,11 @@ public final class JobSets {
       var leaf = PodGroupInfo.builder("Job", name).minPods(GroupObjects.number(part.annotations, KaiPodGroup.MIN_MEMBER, part.pods));
       constrain.accept(leaf, part.annotations);
       leaves.put(name, leaf.build());
-      byReplicatedJob.computeIfAbsent(part.labels.getOrDefault(PREFIX + "replicatedjob-name", name), _ -> new ArrayList<>()).add(name);
+      byReplicatedJob.computeIfAbsent(part.labels.getOrDefault(JobSetPods.REPLICATED_JOB_LABEL, name), _ -> new ArrayList<>()).add(name);
     });
     List<PodGroupInfo> replicated = byReplicatedJob.entrySet().stream().map(entry -> PodGroupInfo.builder("replicated job", entry.getKey())
         .children(entry.getValue().stream().map(leaves::get).toList(), GroupObjects.number(
-            requireNonNull(parts.get(entry.getValue().get(0))).labels, PREFIX + "replicatedjob-replicas", entry.getValue().size()))
+            requireNonNull(parts.get(entry.getValue().get(0))).labels, JobSetPods.REPLICAS_LABEL, entry.getValue().size()))
         .build()).toList();
     return new Subgroups(replicated, leaves);
   }
@@ -107,7 +106,7 @@ public final class JobSets {
 
   private void set(Job job, boolean exists) {
     ObjectMeta meta = job.getMetadata();
-    meta.getOwnerReferences().stream().filter(owner -> "JobSet".equals(owner.getKind())).findFirst().ifPresent(owner -> {
+    meta.getOwnerReferences().stream().filter(owner -> JobSetPods.KIND.equals(owner.getKind())).findFirst().ifPresent(owner -> {
       Part part = exists ? partOf(job) : null;
       String key = meta.getNamespace() + "/" + owner.getName();
       Map<String, Part> parts = sets.computeIfAbsent(key, _ -> new TreeMap<>());

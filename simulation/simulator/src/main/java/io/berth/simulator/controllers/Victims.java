@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.LeaderWorkerSetPods;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -50,10 +51,10 @@ final class Victims {
    */
   private static String positionInLeaderWorkerSet(Pod pod) {
     Map<String, String> labels = pod.getMetadata().getLabels();
-    if (labels == null || !labels.containsKey("leaderworkerset.sigs.k8s.io/name")) {
+    if (labels == null || !labels.containsKey(LeaderWorkerSetPods.NAME_LABEL)) {
       return "";
     }
-    String group = labels.get("leaderworkerset.sigs.k8s.io/group-index");
+    String group = labels.get(LeaderWorkerSetPods.GROUP_INDEX_LABEL);
     return group == null ? pod.getMetadata().getUid() : "%11s".formatted(group); // the padding sorts by number, and before all UIDs
   }
 

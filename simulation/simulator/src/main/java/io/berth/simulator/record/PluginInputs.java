@@ -2,8 +2,8 @@ package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.simulator.internal.KeptText;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -27,9 +27,7 @@ public final class PluginInputs {
   public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of(), Set.of());
 
   /** Backfill reads whether a RayJob's pods end, and finds it through their RayCluster. Most clusters have neither kind. */
-  static final List<ResourceKind<?>> OPTIONAL_OWNERS = List.of(
-      new ResourceKind<>("ray.io", "v1", "rayjobs", "RayJob", true, GenericKubernetesResource.class),
-      new ResourceKind<>("ray.io", "v1", "rayclusters", "RayCluster", true, GenericKubernetesResource.class));
+  static final List<ResourceKind<?>> OPTIONAL_OWNERS = List.of(RayPods.JOBS, RayPods.CLUSTERS);
 
   private static final List<ResourceKind<?>> OWNERS = List.of(
       ResourceKind.of(CronJob.class), ResourceKind.of(Job.class), ResourceKind.of(Deployment.class), ResourceKind.of(DaemonSet.class));

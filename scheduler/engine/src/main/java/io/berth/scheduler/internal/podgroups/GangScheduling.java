@@ -20,7 +20,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.objects.internal.workloads.LeaderLabels;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
@@ -140,7 +140,7 @@ public final class GangScheduling
     if (!whole && !unit.children().isEmpty()) {
       group.byLeaf(running).forEach((leaf, pods) -> pods.stream().limit(needed.applyAsInt(leaf)).forEach(ordered::add));
     } else if (!whole) {
-      running.stream().filter(pod -> !LeaderLabels.find(key -> pod.labels().getOrDefault(key, "")).isEmpty()).forEach(ordered::add);
+      running.stream().filter(pod -> !Operators.leaderLabel(key -> pod.labels().getOrDefault(key, "")).isEmpty()).forEach(ordered::add);
     }
     int leaders = ordered.size();
     ordered.addAll(running);

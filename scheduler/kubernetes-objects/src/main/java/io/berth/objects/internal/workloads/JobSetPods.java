@@ -5,8 +5,9 @@ import io.berth.objects.internal.AnnotationKeys;
 import java.util.List;
 import java.util.Map;
 
-/** The labels and annotations that a JobSet gives its pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
-public final class JobSetPods {
+/** JobSets, and the labels and annotations of their pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
+public final class JobSetPods implements Operator {
+  public static final String KIND = "JobSet";
   public static final String EXCLUSIVE_NOTE =
       "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
           + "is bound: give the Job template " + AnnotationKeys.TOPOLOGY + " and " + AnnotationKeys.REQUIRED_PLACEMENT + " instead";
@@ -17,8 +18,24 @@ public final class JobSetPods {
 
   /** The label that names a pod's JobSet. */
   public static final String NAME_LABEL = PREFIX + "jobset-name";
+  public static final String ATTEMPT_LABEL = PREFIX + "restart-attempt";
+  public static final String ALL_JOBS_LABEL = PREFIX + "global-replicas";
+  public static final String REPLICATED_JOB_LABEL = PREFIX + "replicatedjob-name";
+  public static final String REPLICAS_LABEL = PREFIX + "replicatedjob-replicas";
 
-  private JobSetPods() {}
+  JobSetPods() {}
+
+  @Override
+  public List<Kind> kinds() {
+    return List.of(Kind.of("jobset.x-k8s.io", KIND, KindTrait.MINIMUM_IN_SPEC, KindTrait.SEVERAL_CONTROLLERS, KindTrait.REPLICATED_JOBS,
+        KindTrait.NO_VOLCANO_GROUP, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
+  }
+
+  /** A JobSet lets the pod's Job fail for that. */
+  @Override
+  public boolean restartsGroupOf(PodInfo lost, boolean hasFailed) {
+    return hasFailed && isMember(lost);
+  }
 
   /** Returns whether the pod belongs to a JobSet. */
   public static boolean isMember(PodInfo pod) {
@@ -43,12 +60,17 @@ public final class JobSetPods {
 
   /** Returns the number of Jobs that the pod's JobSet has in the end, or 0 if that is unknown. */
   public static long jobsOf(PodInfo pod) {
-    return numberIn(pod, "global-replicas");
+    return Long.parseLong(digitsIn(pod.labels(), ALL_JOBS_LABEL));
   }
 
   /** Returns how often the JobSet had restarted when it created the pod. */
   public static long attemptOf(PodInfo pod) {
-    return numberIn(pod, "restart-attempt");
+    return Long.parseLong(attemptIn(pod.labels()));
+  }
+
+  /** Returns {@link #attemptOf} as the label spells it. A simulation compares these texts, so there {@code 01} differs from {@code 1}. */
+  public static String attemptIn(Map<String, String> labels) {
+    return digitsIn(labels, ATTEMPT_LABEL);
   }
 
   /** Returns how many of these pods are of the latest attempt among them. The others are about to be deleted. */
@@ -57,8 +79,8 @@ public final class JobSetPods {
     return pods.stream().filter(pod -> attemptOf(pod) == latest).count();
   }
 
-  private static long numberIn(PodInfo pod, String label) {
-    String text = pod.labels().getOrDefault(PREFIX + label, "");
-    return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+  private static String digitsIn(Map<String, String> labels, String key) {
+    String text = labels.getOrDefault(key, "");
+    return text.matches("\\d{1,18}") ? text : "0";
   }
 }

@@ -4,9 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The two kinds of pods that do not end by themselves. A <em>session</em>, such as a notebook, a virtual machine or a Ray cluster, has state
@@ -15,10 +16,8 @@ import java.util.Set;
 public final class LongRunning {
   /** Marks any other pod as a session. */
   private static final String ANNOTATION = AnnotationKeys.SESSION;
-  private static final Set<String> OWNER_KINDS = Set.of("Notebook", "VirtualMachineInstance", "RayCluster");
-  /** Of Kubeflow's notebooks and workspaces, of JupyterHub, and of KubeRay. */
   private static final Set<String> LABELS =
-      Set.of("notebook-name", "notebooks.kubeflow.org/workspace-name", "hub.jupyter.org/username", "ray.io/cluster", "ray.io/node-type");
+      Stream.concat(Operators.sessionLabels(), Stream.of("hub.jupyter.org/username")).collect(Collectors.toUnmodifiableSet());
   private static final Map<String, String> LABEL_VALUES =
       Map.of("component", "singleuser-server", "app.kubernetes.io/component", "singleuser-server", "kubevirt.io", "virt-launcher");
 
@@ -31,8 +30,7 @@ public final class LongRunning {
     if (stated != null) {
       return !stated.equalsIgnoreCase("false");
     }
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    return (owner != null && OWNER_KINDS.contains(requireNonNullElse(owner.getKind(), "")))
+    return Operators.controllerHas(pod, KindTrait.SESSION)
         || pod.labels().entrySet().stream()
             .anyMatch(label -> LABELS.contains(label.getKey()) || LABEL_VALUES.entrySet().contains(label));
   }

@@ -1,4 +1,4 @@
-/** A pod's controller, and what the labels of Jobs, JobSets, MPI and Ray say about its role. */
+/** A pod's controller, the rules of Jobs, and what Berth knows of each operator. */
 @NullMarked
 package io.berth.objects.internal.workloads;
 

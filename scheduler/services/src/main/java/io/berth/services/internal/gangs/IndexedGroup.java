@@ -12,7 +12,7 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.workloads.JobSetPods;
-import io.berth.objects.internal.workloads.MpiPods;
+import io.berth.objects.internal.workloads.KubeflowPods;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.FurtherLosses;
@@ -478,13 +478,13 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     if (!stuck.isEmpty()) {
       return stuck;
     }
-    return lacksOnlyMpiLauncher(pod) ? MpiPods.LAUNCHER_NOTE : awaitedStart(pod);
+    return lacksOnlyMpiLauncher(pod) ? KubeflowPods.LAUNCHER_NOTE : awaitedStart(pod);
   }
 
   /** The MPI Operator's minimum counts the launcher, even if it creates that pod only after the workers have started. */
   private boolean lacksOnlyMpiLauncher(PodInfo pod) {
-    return MpiPods.isWorker(pod) && root.count(this::existingIn) == root.minPods() - 1 && root.count(this::placedIn) == 0
-        && members.values().stream().allMatch(member -> MpiPods.isWorker(member.pod));
+    return KubeflowPods.isMpiWorker(pod) && root.count(this::existingIn) == root.minPods() - 1 && root.count(this::placedIn) == 0
+        && members.values().stream().allMatch(member -> KubeflowPods.isMpiWorker(member.pod));
   }
 
   /** Returns an addition to a reason if a JobSet may create the missing pods only after this member has started, or the empty string. */

@@ -2,7 +2,8 @@ package io.berth.services.internal.gangs;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
-import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.objects.internal.workloads.RayPods;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.LeavingPods;
@@ -99,7 +100,7 @@ final class Scaling {
   }
 
   private static boolean hasScalingOwner(PodInfo pod) {
-    return OwnerReferences.hasControllerOfKind(pod.pod(), "RayCluster") || OwnerReferences.hasControllerOfKind(pod.pod(), "ReplicaSet");
+    return Operators.controllerHas(pod, KindTrait.SCALES);
   }
 
   /** Declares the nodes with running members intact, because they have had their minimum before the group was known. */

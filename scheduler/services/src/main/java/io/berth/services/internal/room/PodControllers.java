@@ -14,6 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.JobState;
+import io.berth.objects.internal.workloads.LeaderWorkerSetPods;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.objects.internal.workloads.RayPods;
@@ -50,11 +51,10 @@ import org.jspecify.annotations.Nullable;
  * Argo Rollout, counts as a Deployment.
  */
 public final class PodControllers {
-  public static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
+  public static final String LEADER_WORKER_SET_LABEL = LeaderWorkerSetPods.NAME_LABEL;
   /** The kinds that a plugin which calls {@link #of} must list as optional. */
   public static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
 
-  private static final String GROUP_INDEX_LABEL = "leaderworkerset.sigs.k8s.io/group-index";
   /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
   private static final Comparator<ReplicaSet> OLDEST_FIRST =
       Comparator.comparingLong(PodControllers::revisionOf).thenComparing(PodControllers::creationOf);
@@ -223,7 +223,7 @@ public final class PodControllers {
 
   /** Returns the index of the pod's group in its LeaderWorkerSet, or {@code null}. */
   public static @Nullable String groupIndexOf(PodInfo pod) {
-    return pod.labels().get(GROUP_INDEX_LABEL);
+    return pod.labels().get(LeaderWorkerSetPods.GROUP_INDEX_LABEL);
   }
 
   /** Returns how many pods the service wants in the position that this pod has or had. An owner that cannot be read wants all of them. */
@@ -398,7 +398,7 @@ public final class PodControllers {
   /** The StatefulSet of a LeaderWorkerSet's workers is deleted with their leader. They come back if that leader does. */
   private boolean isWantedByStatefulSet(PodInfo pod, OwnerReference owner) {
     String leaders = pod.labels().get(LEADER_WORKER_SET_LABEL);
-    String group = pod.labels().get(GROUP_INDEX_LABEL);
+    String group = pod.labels().get(LeaderWorkerSetPods.GROUP_INDEX_LABEL);
     return (leaders == null || group == null)
         ? wantsPod(statefulSets.get(pod.namespace(), owner.getName()), pod.name())
         : wantsPod(statefulSets.get(pod.namespace(), leaders), leaders + "-" + group);

@@ -9,6 +9,9 @@ import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.workloads.Jobs;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
@@ -33,8 +36,6 @@ final class GangGaps {
   private static final String ONE_BY_ONE = "is a gang, but its pods are placed one by one";
   private static final String VOLCANO_MINIMUM = "scheduling.volcano.sh/group-min-member";
   private static final String KUEUE_QUEUE = "kueue.x-k8s.io/queue-name";
-  /** The kinds whose operators create pods only after the phase of Volcano's PodGroup has changed. */
-  private static final Set<String> WAITING_FOR_PHASE = Set.of("Job", "PyTorchJob");
 
   private final Map<String, Setup> setups;
   private final Problems problems;
@@ -146,10 +147,10 @@ final class GangGaps {
             warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
           } else if (format == GangFormat.KAI && !awaits && !annotations(owner.object()).containsKey(CustomWorkloads.ANNOTATED_MINIMUM)) {
             warn(owner, "is a gang only in a simulation", "for berth run, set the argument waitForPodGrouper of " + format.plugin());
-          } else if (format != GangFormat.KAI && kind.startsWith("Ray") && !scheduler.equals(format.schedulerOfKubeRay())) {
+          } else if (format != GangFormat.KAI && RayPods.ownsKind(kind) && !scheduler.equals(format.schedulerOfKubeRay())) {
             warn(owner, "asks for the scheduler " + scheduler + ", but KubeRay overwrites that with " + format.schedulerOfKubeRay(),
                 "use that name in the profile and the templates");
-          } else if (format == GangFormat.VOLCANO && !awaits && WAITING_FOR_PHASE.contains(kind)) {
+          } else if (format == GangFormat.VOLCANO && !awaits && Operators.kindHas(kind, KindTrait.AWAITS_VOLCANO_PHASE)) {
             warn(owner, "gets pods only in a simulation", "for berth run, set the argument writePhase of " + format.plugin());
           }
         });

@@ -14,6 +14,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.whatif.internal.rules.CustomWorkloads;
@@ -42,7 +45,6 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** A pod with one of these names a PodGroup, which then decides. */
   private static final List<String> OWN_GROUPS = List.of(KaiPodGroup.ANNOTATION, AnnotationKeys.VOLCANO_POD_GROUP);
   private static final String OWN_GROUP_LABEL = "scheduling.x-k8s.io/pod-group";
-  private static final Set<String> JOB_SETS = Set.of("JobSet", "TrainJob");
 
   private final Handle handle;
   private final GangGaps.Setup setup;
@@ -185,7 +187,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** A Job that its JobSet creates only after others have started is no part of the minimum. In KAI's format it still starts whole. */
   private boolean isLaterJob(Deployment part) {
     return formatOf(part) == GangFormat.KAI && isDeclared(part) && minimum(part) == 0 && Workloads.replicas(part) > 0
-        && JOB_SETS.contains(kindOf(part));
+        && Operators.kindHas(kindOf(part), KindTrait.REPLICATED_JOBS);
   }
 
   /** Returns whether a cluster has this gang too. In KAI's format, that takes an annotation or the pod-grouper. */
@@ -196,7 +198,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
 
   /** Without the pod-grouper, the annotation is the number of pods. On a JobSet it counts replicated jobs, which the rule reads. */
   private boolean isGangByAnnotation(Deployment part) {
-    return formatOf(part) == GangFormat.KAI && !setup.awaitingOperators().contains(GangFormat.KAI) && !kindOf(part).equals("JobSet")
+    return formatOf(part) == GangFormat.KAI && !setup.awaitingOperators().contains(GangFormat.KAI) && !kindOf(part).equals(JobSetPods.KIND)
         && annotation(part, CustomWorkloads.ANNOTATED_MINIMUM, "").matches("\\d{1,9}");
   }
 

@@ -1,27 +1,25 @@
 package io.berth.whatif.internal.rules;
 
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 
 /** The formats in which a controller may declare a custom workload as a gang. Its minimum can differ between them. */
 public enum GangFormat {
-  KAI("kai", KaiPodGroups.NAME, Set.of("Job")),
-  VOLCANO("volcano", VolcanoPodGroups.NAME, Set.of("JobSet")),
-  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME,
-      Set.of("Job", "JobSet", "LeaderWorkerSet", "RayJob", "RayService"));
+  KAI("kai", KaiPodGroups.NAME, KindTrait.NO_KAI_GROUP),
+  VOLCANO("volcano", VolcanoPodGroups.NAME, KindTrait.NO_VOLCANO_GROUP),
+  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME, KindTrait.NO_SCHEDULER_PLUGINS_GROUP);
 
   private final String word;
   private final String plugin;
+  private final KindTrait unserved;
 
-  @SuppressWarnings("ImmutableEnumChecker") // the set is unmodifiable
-  private final Set<String> unserved;
-
-  GangFormat(String word, String plugin, Set<String> unserved) {
+  GangFormat(String word, String plugin, KindTrait unserved) {
     this.word = word;
     this.plugin = plugin;
     this.unserved = unserved;
@@ -39,7 +37,7 @@ public enum GangFormat {
 
   /** Returns false for the bundled kinds that no controller gives a PodGroup of this format. {@code Job} is Volcano's. */
   public boolean serves(String kind) {
-    return !unserved.contains(kind);
+    return !Operators.kindHas(kind, unserved);
   }
 
   /** Returns the scheduler name that KubeRay writes into its pods when it declares its gangs in this format. */

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.workloads.RayPods;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -22,9 +23,6 @@ public final class OperatorPods {
 
   /** The annotation with the number of hosts in each replica of a Ray worker group. */
   private static final String RAY_HOSTS = "berth.io/ray-hosts";
-
-  private static final String REPLICA_INDEX = "ray.io/worker-group-replica-index";
-  private static final String HOST_INDEX = "ray.io/replica-host-index";
 
   private final InMemoryCluster cluster;
   private final OperatorReactions reactions;
@@ -50,7 +48,7 @@ public final class OperatorPods {
     for (Pod sibling : cluster.ownedBy(ResourceKind.PODS, owner)) {
       if (PodStates.isActive(sibling)) {
         Map<String, String> labels = sibling.getMetadata().getLabels();
-        taken.add(labels.get(REPLICA_INDEX) + "/" + labels.get(HOST_INDEX));
+        taken.add(labels.get(RayPods.REPLICA_INDEX_LABEL) + "/" + labels.get(RayPods.HOST_INDEX_LABEL));
       }
     }
     int place = 0;
@@ -59,9 +57,9 @@ public final class OperatorPods {
     }
     int replica = place / hosts;
     Map<String, String> labels = new LinkedHashMap<>(pod.getMetadata().getLabels());
-    labels.put("ray.io/worker-group-replica-name", labels.get("ray.io/group") + "-" + replica);
-    labels.put(REPLICA_INDEX, Integer.toString(replica));
-    labels.put(HOST_INDEX, Integer.toString(place % hosts));
+    labels.put(RayPods.REPLICA_LABEL, labels.get(RayPods.WORKER_GROUP_LABEL) + "-" + replica);
+    labels.put(RayPods.REPLICA_INDEX_LABEL, Integer.toString(replica));
+    labels.put(RayPods.HOST_INDEX_LABEL, Integer.toString(place % hosts));
     Map<String, String> annotations = new LinkedHashMap<>(pod.getMetadata().getAnnotations());
     annotations.put("controller.kubernetes.io/pod-deletion-cost", Integer.toString(-replica));
     return Fields.with(Fields.with(pod, "metadata.labels", labels), "metadata.annotations", annotations);

@@ -34,8 +34,6 @@ final class OperatorReactions {
   /** The annotation of a JobSet whose restarts after a disruption do not count. */
   private static final String FREE_DISRUPTIONS = "berth.io/free-disruptions";
 
-  private static final String ATTEMPT = "jobset.sigs.k8s.io/restart-attempt";
-
   private final InMemoryCluster cluster;
   private final SharedInformers informers;
   private final ControllerLoop loop;
@@ -63,7 +61,7 @@ final class OperatorReactions {
   /** A dump has the Jobs of a JobSet. They then run its pods, and no rule does. */
   private void jobChanged(Job before, Job after) {
     OwnerReference owner = OwnerReferences.controllerOf(after);
-    if (owner != null && owner.getKind().equals("JobSet") && hasFailed(after) && !hasFailed(before)) {
+    if (owner != null && owner.getKind().equals(JobSetPods.KIND) && hasFailed(after) && !hasFailed(before)) {
       guess("JobSet " + after.getMetadata().getNamespace() + "/" + owner.getName(),
           "has a Job that failed, and its other Jobs go on, but the real JobSet fails or restarts whole");
     }
@@ -78,7 +76,8 @@ final class OperatorReactions {
     Restarts past = draft.getMetadata().getAnnotations().containsKey(RESTARTS) ? restarts.get(jobSetOf(draft)) : null;
     return past == null
         ? draft
-        : draft.edit().editMetadata().addToLabels(ATTEMPT, past.attempt).addToAnnotations(ATTEMPT, past.attempt).endMetadata().build();
+        : draft.edit().editMetadata().addToLabels(JobSetPods.ATTEMPT_LABEL, past.attempt)
+            .addToAnnotations(JobSetPods.ATTEMPT_LABEL, past.attempt).endMetadata().build();
   }
 
   /** A pod that its Deployment deletes, as in a scale-down, fails too, but is no loss. */
@@ -138,8 +137,7 @@ final class OperatorReactions {
   }
 
   private static String attemptOf(Pod pod) {
-    String label = pod.getMetadata().getLabels().getOrDefault(ATTEMPT, "");
-    return label.matches("\\d{1,18}") ? label : "0";
+    return JobSetPods.attemptIn(pod.getMetadata().getLabels());
   }
 
   private void guess(String subject, String what) {
