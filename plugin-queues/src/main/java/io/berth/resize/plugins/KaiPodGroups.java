@@ -84,7 +84,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     NONE,
     /** An owner is of a custom kind, which a Karta definition or a later pod-grouper may make a gang. */
     POSSIBLE,
-    /** An owner is one of the {@link #OPERATORS}. */
+    /** An owner has {@linkplain KindTrait#MINIMUM_IN_SPEC its minimum in its spec}. */
     NEEDED
   }
 

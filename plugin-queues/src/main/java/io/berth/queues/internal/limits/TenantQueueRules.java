@@ -3,8 +3,11 @@ package io.berth.queues.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.OwnerRef;
 import io.berth.services.internal.ports.AlternativeRules;
 import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PoolRule;
@@ -46,6 +49,18 @@ record TenantQueueRules(SchedulerQueues queues, Remedies remedies, LimitPreempti
   @Override
   public Optional<Instant> lastCheckpointOf(PodInfo placed) {
     return queues.lastCheckpointOf(placed);
+  }
+
+  @Override
+  public Optional<String> submittedOwnerOf(PodInfo pod) {
+    OwnerRef top = queues.counted(pod) == null ? null : queues.job(pod).topOwner();
+    return Optional.ofNullable(top).filter(owner -> !Operators.kindHas(owner.kind(), KindTrait.SUBMITS_JOBS)).map(OwnerRef::uid);
+  }
+
+  /** The owners of a pod that the accounting does not count are never looked up. */
+  @Override
+  public boolean awaitsOwner(PodInfo pod) {
+    return queues.counted(pod) != null && queues.job(pod).awaitsOwner();
   }
 
   @Override

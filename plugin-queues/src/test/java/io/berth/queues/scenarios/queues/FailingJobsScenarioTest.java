@@ -30,18 +30,25 @@ import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,17 +211,106 @@ final class FailingJobsScenarioTest {
         .after(ofHours(3)).then(gangEvictions(evictions)).run();
   }
 
+  private static PodFixture withRole(String role, PodFixture pod) {
+    return switch (role) {
+      case "master", "launcher", "worker" -> pod.label("training.kubeflow.org/job-role", role);
+      case "head" -> pod.label("ray.io/node-type", role);
+      case "leader" -> pod.label("leaderworkerset.sigs.k8s.io/worker-index", "0");
+      default -> pod;
+    };
+  }
+
+  /** Gives a pod with one init container the status in which it {@code crashes}, {@code pulls}, or its init container runs or crashes. */
+  private static Consumer<Stage> shows(String name, String state) {
+    return stage -> {
+      boolean isInitialized = state.equals("crashes") || state.equals("pulls");
+      var init = new ContainerStatusBuilder().withName("init").withNewState();
+      switch (state) {
+        case "init runs" -> init.withNewRunning().endRunning();
+        case "init crashes" -> init.withNewWaiting().withReason("CrashLoopBackOff").endWaiting();
+        default -> init.withNewTerminated().withExitCode(0).endTerminated();
+      }
+      var main = new ContainerStatusBuilder().withName(stored(stage, name).getSpec().getContainers().getFirst().getName()).withNewState()
+          .withNewWaiting().withReason(state.equals("crashes") ? "CrashLoopBackOff" : "PodInitializing").endWaiting().endState().build();
+      status(name, status -> status.withPhase(state.equals("crashes") ? "Running" : "Pending").withContainerStatuses(main)
+          .withInitContainerStatuses(init.endState().build()).addNewCondition().withType("Initialized")
+          .withStatus(isInitialized ? "True" : "False").endCondition()).accept(stage);
+    };
+  }
+
+  /** The last column has the periods after which the gang gives way, or 0 if it stays. */
+  @ParameterizedTest
+  @CsvSource({"master, crashes, worker, init runs, 1", "head, crashes, none, init runs, 1", "leader, crashes, none, init runs, 1",
+    "master, init crashes, worker, init runs, 1", "master, crashes, worker, init crashes, 1", "none, crashes, none, init runs, 4",
+    "master, crashes, worker, pulls, 0", "launcher, crashes, worker, init runs, 0", "worker, crashes, master, init runs, 0",
+    "worker, init crashes, master, init runs, 0", "none, init crashes, none, init runs, 0", "none, init runs, none, init runs, 0"})
+  void aCrashBesideAStartingPeerCountsByItsRole(String role, String state, String peerRole, String peerState, int periods) {
+    var init = new ContainerBuilder().withName("init").build();
+    besideWaiter(nodes(2).kubelets(options -> options.withStartDelay(ofHours(100))), withRole(role, member(0)).initContainers(init),
+        withRole(peerRole, member(1)).initContainers(init))
+        .when("the kubelets report", shows("g0", state).andThen(shows("g1", peerState)))
+        .after(periods == 0 ? ofHours(3) : ofMinutes(30L * periods + 4)).then(gangEvictions(0))
+        .after(ofMinutes(3)).then(gangEvictions(periods == 0 ? 0 : 1)).run();
+  }
+
   @Test
   void aCrashingSpareMemberCostsTheGangNothing() {
     besideWaiter(nodes(3), member(0), member(1), crashingAfter("20s").apply(member(2))).after(ofHours(3)).then(evicted())
         .then(remark("waiter", false)).run();
   }
 
+  private static Consumer<Stage> succeeds(String pod) {
+    return status(pod, status -> status.withPhase("Succeeded"));
+  }
+
+  /** Returns a gang whose first member has succeeded after 25 minutes. Another job has taken its node, and a third waits. */
+  private static Scenario afterASuccess(Scenario cluster, UnaryOperator<PodFixture> fault) {
+    return cluster.arrives(gang(0, fault)).after(ofMinutes(25)).when("a member succeeds", succeeds("g0"))
+        .arrives(ofJob("other", in("a", "other", 8))).after(ofSeconds(5)).arrives(waiter());
+  }
+
   @Test
-  void aGangWithAMemberThatHasSucceededStays() {
-    nodes(2).arrives(gang(0, crashingAfter("20s"))).after(ofMinutes(25))
-        .when("a member succeeds", status("g0", status -> status.withPhase("Succeeded")))
-        .arrives(ofJob("other", in("a", "other", 8))).after(ofSeconds(5)).arrives(waiter()).after(ofHours(2)).then(evicted()).run();
+  void aSuccessOnlyStartsTheClockAgain() {
+    afterASuccess(nodes(2), crashingAfter("20s")).after(ofMinutes(34)).then(evicted()).after(ofMinutes(12)).then(evicted("g1"))
+        .then(placed("waiter", 1)).run();
+  }
+
+  @Test
+  void aNewLeaderStartsTheClockOfAGangWithASuccessOnce() {
+    afterASuccess(nodes(2).withStoredState(), WRONG_IMAGE).after(ofMinutes(20)).when("the leader crashes", Stage::crashScheduler)
+        .when("another starts", Stage::startScheduler).after(ofMinutes(34)).then(evicted()).after(ofMinutes(4)).then(evicted("g1")).run();
+  }
+
+  @Test
+  void aGangWhoseLastMemberRunsStays() {
+    afterASuccess(nodes(2), HEALTHY).after(ofHours(3)).then(evicted()).run();
+  }
+
+  @Test
+  void aFinishingGangThatLacksAMemberStays() {
+    nodes(3).with(KaiPodGroup.of("default", "three", "a").withMinMember(3))
+        .arrives(IntStream.range(0, 3).mapToObj(i -> member(i).annotation(KaiPodGroup.ANNOTATION, "three")).toArray(PodFixture[]::new))
+        .after(ofMinutes(5)).when("a member succeeds", succeeds("g0")).when("another is lost", stage -> stage.delete("g1"))
+        .arrives(ofJob("waiter", in("b", "waiter", 8)).nodeSelector("no", "node")).after(ofHours(1)).then(placed("g2", 1))
+        .then(stage -> assertThat(events(stage, "three", "GangEvicted")).isEmpty()).run();
+  }
+
+  private static Scenario inSecondRound(PodFixture... round) {
+    return besideWaiter(nodes(2).arrives(gang(0, HEALTHY)).after(ofMinutes(5))
+        .when("the first round succeeds", succeeds("g0").andThen(succeeds("g1"))), round);
+  }
+
+  @Test
+  void aSecondRoundThatCannotPullGivesWayAndYields() {
+    inSecondRound(WRONG_IMAGE.apply(member(2)), WRONG_IMAGE.apply(member(3))).after(ofMinutes(34)).then(evicted())
+        .after(ofMinutes(4)).then(evicted("g2", "g3")).then(placed("waiter", 1))
+        .arrives(WRONG_IMAGE.apply(member(4)), WRONG_IMAGE.apply(member(5))).after(ofMinutes(20)).then(placed("waiter", 1))
+        .then(placed("g4", 1)).then(placed("g5", 0)).run();
+  }
+
+  @Test
+  void aSecondRoundInWhichAMemberRunsStays() {
+    inSecondRound(gang(2, WRONG_IMAGE)).after(ofHours(3)).then(evicted()).run();
   }
 
   @Test
@@ -252,6 +348,51 @@ final class FailingJobsScenarioTest {
       restarted(story.after(ofMinutes(3)), number, WRONG_IMAGE);
     }
     story.then(gangEvictions(0)).after(ofMinutes(4)).then(gangEvictions(1)).then(placed("waiter", 1)).run();
+  }
+
+  private static HasMetadata createOwner(Stage stage, String kind, String name, HasMetadata... owners) {
+    stage.cluster()
+        .register(new ResourceKind<>("ray.io", "v1", kind.toLowerCase(Locale.ROOT) + "s", kind, true, GenericKubernetesResource.class));
+    return stage.cluster().create(new GenericKubernetesResourceBuilder().withApiVersion("ray.io/v1").withKind(kind).withNewMetadata()
+        .withNamespace("default").withName(name).withUid(name).withOwnerReferences(references(owners)).endMetadata().build());
+  }
+
+  private static List<OwnerReference> references(HasMetadata... owners) {
+    return Stream.of(owners).map(owner -> new OwnerReference(owner.getApiVersion(), null, true, owner.getKind(),
+        owner.getMetadata().getName(), owner.getMetadata().getUid())).toList();
+  }
+
+  /** Creates a RayCluster with a wrong image below the named owner, and that owner if it is not among the existing ones. */
+  private static Consumer<Stage> rayCluster(int number, String kind, String name, Map<String, HasMetadata> existing) {
+    return stage -> {
+      HasMetadata top = existing.computeIfAbsent(name, _ -> createOwner(stage, kind, name));
+      HasMetadata cluster = createOwner(stage, "RayCluster", "cluster-" + number, top);
+      for (PodFixture pod : gang(2 * number, WRONG_IMAGE)) {
+        stage.create(pod.zeroTerminationGracePeriod().obj().edit().editMetadata().withOwnerReferences(references(cluster)).endMetadata()
+            .build());
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RayJob, first, 1", "RayJob, second, 0", "RayService, first, 0"})
+  void theClockLastsAsLongAsTheSubmittedOwner(String kind, String nextOwner, int evictions) {
+    Map<String, HasMetadata> owners = new HashMap<>();
+    nodes(2).withStoredState().when("it is submitted", rayCluster(0, kind, "first", owners)).after(ofSeconds(5)).arrives(waiter())
+        .after(ofMinutes(15))
+        .when("its cluster is replaced", rayCluster(1, kind, nextOwner, owners).andThen(stage -> stage.delete("g0").delete("g1")))
+        .after(ofMinutes(10)).then(placed("g", 2))
+        .when("the leader crashes", Stage::crashScheduler).when("another starts", Stage::startScheduler)
+        .after(ofMinutes(13)).then(stage -> assertThat(events(stage, "g", "GangEvicted")).hasSize(evictions)).run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RayJob, first, 0", "RayJob, second, 2", "RayService, first, 2"})
+  void aRetryYieldsButAResubmittedJobDoesNot(String kind, String nextOwner, int started) {
+    Map<String, HasMetadata> owners = new HashMap<>();
+    nodes(2).when("it is submitted", rayCluster(0, kind, "first", owners)).after(ofSeconds(5)).arrives(waiter())
+        .after(ofMinutes(39)).then(placed("waiter", 1))
+        .when("it gets a new cluster", rayCluster(1, kind, nextOwner, owners)).after(ofMinutes(3)).then(placed("g", started)).run();
   }
 
   @Test
@@ -329,6 +470,25 @@ final class FailingJobsScenarioTest {
   void aPodStaysIfItsEvictionWouldFailAJobInWhichAnotherWorks(int backoffLimit, int waitersPlaced) {
     besideWaiter(nodes(2).with(job("typo", 2, backoffLimit)), single("s0"), WRONG_IMAGE.apply(single("s1"))).after(ofHours(1))
         .then(placed("waiter", waitersPlaced)).then(placed("s0", 1)).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aJobWithWorkingPodsLosesTheStalledPodWhoseNodeIsNeeded(int needed) {
+    cluster(FairShare.factory(), 4, needed == 1 ? 8 : 4, needed == 2 ? 8 : 4).kubelets(ENDLESS)
+        .with(queue("a", "", 16), queue("b", "", 0), job("typo", 3, 6))
+        .arrives(WRONG_IMAGE.apply(ofJob("typo", in("a", "s" + needed, 8)))).after(ofSeconds(1))
+        .arrives(ofJob("typo", in("a", "s0", 4)), WRONG_IMAGE.apply(ofJob("typo", in("a", "s" + (3 - needed), 4))))
+        .after(ofSeconds(5)).then(placed("s", 3)).arrives(waiter()).after(ofMinutes(38)).then(evicted("s" + needed))
+        .then(placed("waiter", 1)).after(ofHours(1)).then(evicted("s" + needed)).run();
+  }
+
+  @Test
+  void onlyTheReplacementsThatFitIntoFreeRoomPass() {
+    besideWaiter(nodes(3).with(job("typo", 1, 6)).arrives(ofJob("other", in("a", "o0", 8)), ofJob("other", in("a", "o1", 8))),
+        WRONG_IMAGE.apply(single("s0"))).after(ofMinutes(37)).then(evicted("s0"))
+        .when("two nodes come free", stage -> stage.delete("o0").delete("o1")).arrives(single("s1"), single("s2"), single("s3"))
+        .after(ofMinutes(20)).then(placed("s", 2)).then(placed("waiter", 1)).run();
   }
 
   @Test

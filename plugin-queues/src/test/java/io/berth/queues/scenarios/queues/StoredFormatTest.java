@@ -95,7 +95,7 @@ final class StoredFormatTest {
           "grownPods": [{"oldUid": "r", "key": "n/g", "uid": "g", "milliCpus": 1, "bytes": 1}],
           "startErrors": [{"pod": "u", "since": "TIME"}],
           "yieldingGangs": [{"gang": "g", "reason": "ImagePullBackOff", "until": "TIME"}],
-          "errorClocks": [{"job": "g", "gang": true, "templates": [1], "started": "TIME", "errorSeconds": 60, "noSandboxSeconds": 0,
+          "errorClocks": [{"job": "g", "gang": true, "templates": [1], "started": "TIME", "errorSeconds": 60, "doubtSeconds": 0,
             "counting": "ERROR", "readAt": "TIME"}],
           "yieldingJobs": [{"job": "h", "templates": [1], "reason": "ImagePullBackOff", "until": "TIME"}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],

@@ -103,6 +103,25 @@ public record StartError(String container, String reason) {
         && !runs(pod) && of(pod).filter(error -> !error.lacksSandbox()).isEmpty();
   }
 
+  /** Returns whether the pod runs or retries an init container that is no sidecar. A pod that pulls an image does neither. */
+  public static boolean isInitializing(Pod pod) {
+    return isFalse(pod, INITIALIZED_CONDITION) && all(pod.getStatus().getInitContainerStatuses())
+        .anyMatch(container -> !isSidecar(pod, container) && runsOrRetries(container.getState()));
+  }
+
+  private static boolean runsOrRetries(@Nullable ContainerState state) {
+    if (state != null && state.getWaiting() != null) {
+      return CRASH_LOOP.equals(state.getWaiting().getReason());
+    }
+    ContainerStateTerminated end = endIn(state);
+    return end == null || hasFailed(end);
+  }
+
+  /** Returns whether this error of the pod is that of a main container. */
+  public boolean isOfMainContainer(Pod pod) {
+    return mainContainersOf(pod).contains(container);
+  }
+
   /** Returns how often the pod's main containers have restarted. */
   public static int restartsOf(Pod pod) {
     return mainStatusesOf(pod).mapToInt(StartError::restartsOf).sum();

@@ -18,6 +18,7 @@ public final class JobSetPods implements Operator {
 
   /** The label that names a pod's JobSet. */
   public static final String NAME_LABEL = PREFIX + "jobset-name";
+  public static final String UID_LABEL = PREFIX + "jobset-uid";
   public static final String ATTEMPT_LABEL = PREFIX + "restart-attempt";
   public static final String ALL_JOBS_LABEL = PREFIX + "global-replicas";
   public static final String REPLICATED_JOB_LABEL = PREFIX + "replicatedjob-name";

@@ -4,6 +4,8 @@ package io.berth.objects.internal.workloads;
 public enum KindTrait {
   /** Only starts other workloads, whose labels come first. */
   LAUNCHER,
+  /** Each object that it creates is another job, and may have a corrected spec. */
+  SUBMITS_JOBS,
   /** Has the default priority class {@code inference}. */
   INFERENCE,
   /** Has the default priority class {@code build}. */

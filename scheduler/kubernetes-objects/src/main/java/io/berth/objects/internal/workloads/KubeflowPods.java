@@ -36,6 +36,16 @@ public final class KubeflowPods implements Operator {
     return role.equals("master") || role.equals("launcher") ? ROLE_LABEL : "";
   }
 
+  @Override
+  public boolean isAwaitedByWorkers(PodInfo pod) {
+    return "master".equals(pod.labels().get(ROLE_LABEL));
+  }
+
+  /** Returns whether the pod is a launcher, which waits for its workers to start. */
+  public static boolean isLauncher(PodInfo pod) {
+    return "launcher".equals(pod.labels().get(ROLE_LABEL));
+  }
+
   public static boolean isMpiWorker(PodInfo pod) {
     return "mpi-operator".equals(pod.labels().get("training.kubeflow.org/operator-name")) && "worker".equals(pod.labels().get(ROLE_LABEL));
   }

@@ -29,6 +29,11 @@ interface Operator {
     return "";
   }
 
+  /** See {@link Operators#isAwaitedByWorkers}. */
+  default boolean isAwaitedByWorkers(PodInfo pod) {
+    return false;
+  }
+
   /** See {@link Operators#restartsGroupOf}. */
   default boolean restartsGroupOf(PodInfo lost, boolean hasFailed) {
     return false;

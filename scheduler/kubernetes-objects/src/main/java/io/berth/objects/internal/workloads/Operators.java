@@ -5,6 +5,7 @@ import static io.berth.objects.internal.workloads.KindTrait.LAUNCHER;
 import static io.berth.objects.internal.workloads.KindTrait.MINIMUM_IN_SPEC;
 import static io.berth.objects.internal.workloads.KindTrait.SCALES;
 import static io.berth.objects.internal.workloads.KindTrait.SESSION;
+import static io.berth.objects.internal.workloads.KindTrait.SUBMITS_JOBS;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.Operator.Kind;
@@ -25,10 +26,12 @@ public final class Operators {
   private static final List<Kind> OTHER_KINDS = List.of(
       Kind.of("apps", "Deployment", INFERENCE),
       Kind.of("apps", "ReplicaSet", SCALES),
-      Kind.of("batch", "CronJob", LAUNCHER),
+      Kind.of("batch", "CronJob", LAUNCHER, SUBMITS_JOBS),
       Kind.of("amlarc.azureml.com", "AmlJob", MINIMUM_IN_SPEC),
+      Kind.of("argoproj.io", "CronWorkflow", SUBMITS_JOBS),
       Kind.of("argoproj.io", "Workflow", LAUNCHER),
       Kind.of("grove.io", "PodCliqueSet", MINIMUM_IN_SPEC),
+      Kind.of("keda.sh", "ScaledJob", SUBMITS_JOBS),
       Kind.of("kubevirt.io", "VirtualMachineInstance", SESSION),
       Kind.of("nvidia.com", "DynamoGraphDeployment", LAUNCHER, MINIMUM_IN_SPEC),
       Kind.of("run.ai", "DistributedInferenceWorkload", LAUNCHER),
@@ -36,7 +39,8 @@ public final class Operators {
       Kind.of("run.ai", "InferenceWorkload", LAUNCHER),
       Kind.of("run.ai", "InteractiveWorkload", LAUNCHER),
       Kind.of("run.ai", "TrainingWorkload", LAUNCHER),
-      Kind.of("serving.knative.dev", "Service", INFERENCE, MINIMUM_IN_SPEC));
+      Kind.of("serving.knative.dev", "Service", INFERENCE, MINIMUM_IN_SPEC),
+      Kind.of("sparkoperator.k8s.io", "ScheduledSparkApplication", SUBMITS_JOBS));
 
   private static final Map<String, Set<KindTrait>> BY_GROUP_AND_KIND = traitsBy(kind -> kind.group() + "/" + kind.name());
   private static final Map<String, Set<KindTrait>> BY_KIND = traitsBy(Kind::name);
@@ -88,6 +92,11 @@ public final class Operators {
       }
     }
     return "";
+  }
+
+  /** Returns whether the pod's workers may wait for it to start: it is a master, a head, or the leader of a LeaderWorkerSet's group. */
+  public static boolean isAwaitedByWorkers(PodInfo pod) {
+    return ALL.stream().anyMatch(operator -> operator.isAwaitedByWorkers(pod));
   }
 
   /**

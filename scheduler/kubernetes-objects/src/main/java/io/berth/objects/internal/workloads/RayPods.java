@@ -41,7 +41,7 @@ public final class RayPods implements Operator {
     return List.of(
         Kind.of(GROUP, CLUSTERS.kind(), KindTrait.MINIMUM_IN_SPEC, KindTrait.SESSION, KindTrait.SCALES),
         Kind.of(GROUP, JOBS.kind(), KindTrait.MINIMUM_IN_SPEC, KindTrait.NO_SCHEDULER_PLUGINS_GROUP),
-        Kind.of(GROUP, "RayService", KindTrait.MINIMUM_IN_SPEC, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
+        Kind.of(GROUP, "RayService", KindTrait.MINIMUM_IN_SPEC, KindTrait.SUBMITS_JOBS, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
   }
 
   @Override
@@ -52,6 +52,11 @@ public final class RayPods implements Operator {
   @Override
   public String leaderLabel(UnaryOperator<String> valueOfLabel) {
     return valueOfLabel.apply(NODE_TYPE_LABEL).equals("head") ? NODE_TYPE_LABEL : "";
+  }
+
+  @Override
+  public boolean isAwaitedByWorkers(PodInfo pod) {
+    return isHead(pod);
   }
 
   /** Returns whether a kind, given as {@code group/Kind}, is KubeRay's. */

@@ -3,14 +3,16 @@ package io.berth.services.internal.gangs;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.LeaderWorkerSetPods;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.WatchedJobs;
-import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -24,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param placed the pods that have a node and are not leaving
  */
 record ClockedJob(String id, @Nullable IndexedGroup gang, List<PodInfo> placed) {
-  private static final String JOB_SET_UID = "jobset.sigs.k8s.io/jobset-uid";
   private static final List<String> REVISION_LABELS =
-      List.of("pod-template-hash", "controller-revision-hash", "leaderworkerset.sigs.k8s.io/template-revision-hash");
+      List.of("pod-template-hash", "controller-revision-hash", LeaderWorkerSetPods.REVISION_LABEL);
 
   static ClockedJob of(IndexedGroup gang) {
     return new ClockedJob(gang.id(), gang, gang.placed());
@@ -62,33 +63,44 @@ record ClockedJob(String id, @Nullable IndexedGroup gang, List<PodInfo> placed) 
     return gang == null ? !placed.isEmpty() : gang.hasBoundMinimum();
   }
 
-  /** Returns whether the job is whole, and would not be without these pods. */
+  /**
+   * Returns whether the job is whole, and cannot work without these pods. Succeeded members count towards the minimum. They may fill it, as
+   * in the second round of a Job, but the gang then still needs one of its placed members.
+   */
   boolean dependsOn(Predicate<PodInfo> pods) {
-    return isWhole() && (gang == null ? placed.stream().anyMatch(pods) : !gang.hasMinimumWithout(pods));
+    if (!isWhole() || placed.isEmpty()) {
+      return false;
+    }
+    return gang == null
+        ? placed.stream().anyMatch(pods)
+        : !gang.hasMinimumWithout(pods) || (successes() > 0 && placed.stream().allMatch(pods));
   }
 
-  boolean hasSucceededMember() {
-    return gang != null && gang.runs.anyHasSucceeded();
+  /** Returns the number of succeeded members that count for the gang's present run. */
+  int successes() {
+    return gang == null ? 0 : gang.root().count(gang::succeededIn);
   }
 
   /** Returns the {@link #templatesOf templates} of the placed and pending pods. */
-  Set<Integer> templates() {
-    return templatesOf(gang == null ? placed : Stream.concat(placed.stream(), gang.pending().stream()).toList());
+  Set<Integer> templates(QueueRules queues) {
+    return templatesOf(gang == null ? placed : Stream.concat(placed.stream(), gang.pending().stream()).toList(), queues);
   }
 
   /**
    * Returns a hash for each kind of pod, which changes if a user corrects the job, and not if its operator restarts it. It covers the
-   * owner, its revision, and the images. Operators vary most other fields from pod to pod. The stored state has these hashes.
+   * owner, its revision, and the images. Operators vary most other fields from pod to pod. The stored state has these hashes. A pod
+   * whose owner has yet to be read is left out, since its hash would change afterwards.
    */
-  static Set<Integer> templatesOf(List<PodInfo> pods) {
-    return pods.stream().map(ClockedJob::templateOf).collect(Collectors.toUnmodifiableSet());
+  static Set<Integer> templatesOf(List<PodInfo> pods, QueueRules queues) {
+    return pods.stream().filter(pod -> !queues.awaitsOwner(pod)).map(pod -> templateOf(pod, queues))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static int templateOf(PodInfo pod) {
+  private static int templateOf(PodInfo pod, QueueRules queues) {
     PodSpec spec = pod.pod().getSpec();
     OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
     List<Object> parts = new ArrayList<>();
-    parts.add(controller == null ? "" : lastingOwnerOf(pod, controller));
+    parts.add(controller == null ? "" : lastingOwnerOf(pod, controller, queues));
     REVISION_LABELS.forEach(label -> parts.add(pod.labels().getOrDefault(label, "")));
     for (Container container : Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()).toList()) {
       parts.add(String.valueOf(container.getImage()));
@@ -99,10 +111,17 @@ record ClockedJob(String id, @Nullable IndexedGroup gang, List<PodInfo> placed) 
     return parts.hashCode();
   }
 
-  /** A JobSet or LeaderWorkerSet restarts by replacing the controllers of its pods. */
-  private static String lastingOwnerOf(PodInfo pod, OwnerReference controller) {
-    return JobSetPods.isMember(pod) || pod.labels().containsKey(PodControllers.LEADER_WORKER_SET_LABEL)
-        ? pod.labels().getOrDefault(JOB_SET_UID, "")
+  /**
+   * An operator may restart a job by replacing the controllers of its pods. If no owner above the controller is known, as without queues,
+   * labels still identify a JobSet or LeaderWorkerSet.
+   */
+  private static String lastingOwnerOf(PodInfo pod, OwnerReference controller, QueueRules queues) {
+    Optional<String> above = queues.submittedOwnerOf(pod).filter(uid -> !uid.equals(controller.getUid()));
+    if (above.isPresent()) {
+      return above.get();
+    }
+    return JobSetPods.isMember(pod) || pod.labels().containsKey(LeaderWorkerSetPods.NAME_LABEL)
+        ? pod.labels().getOrDefault(JobSetPods.UID_LABEL, "")
         : String.valueOf(controller.getUid());
   }
 }

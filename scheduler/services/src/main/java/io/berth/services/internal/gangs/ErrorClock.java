@@ -17,60 +17,64 @@ import org.jspecify.annotations.Nullable;
  * The time that one job has spent on its nodes with a {@link StartError}. No status shows when an error began, so the job is read every
  * few seconds, and the time until the next reading counts for the error that it shows.
  *
- * <p>The time without a sandbox is counted apart, and may be four times as long. A pull or a large volume looks the same, so that time must
+ * <p>The time with a <em>doubtful</em> error counts apart, and may be four times as long. A slow start looks the same, so that time must
  * not bring a job with a short error closer to its eviction. Nor may an earlier error cut a later pull short.
  */
 final class ErrorClock {
   /** The time for which a job must run for its errors to be forgotten. */
   static final Duration RECOVERY = StartError.SHORT_RUN;
-  private static final int PERIODS_WITHOUT_SANDBOX = 4;
+  private static final int PERIODS_IN_DOUBT = 4;
 
   final boolean isOfGang;
   final Set<Integer> templates;
   final Instant started;
   private Duration withError = Duration.ZERO;
-  private Duration withoutSandbox = Duration.ZERO;
+  private Duration inDoubt = Duration.ZERO;
   private Counting counting = Counting.NOTHING;
   private Instant readAt;
+  private int successes;
   private @Nullable Culprit lastCulprit;
   /** The placed pods at the last reading, by UID. */
   private Map<String, Run> runs = Map.of();
 
   /** The time that passes for a job. A stored format. */
-  enum Counting { NOTHING, ERROR, NO_SANDBOX }
+  enum Counting {
+    NOTHING, ERROR, DOUBT
+  }
 
   /** A required pod, its error, and when that was last seen. */
-  record Culprit(PodInfo pod, StartError error, Instant seenAt) {}
+  record Culprit(PodInfo pod, StartError error, boolean isDoubtful, Instant seenAt) {}
 
   /** Since when a pod has run without a restart; {@link Instant#MAX} if it does not run. */
   private record Run(int restarts, Instant since) {}
 
   /** A clock in the stored state. */
-  record Stored(String job, boolean gang, List<Integer> templates, Instant started, long errorSeconds, long noSandboxSeconds,
+  record Stored(String job, boolean gang, List<Integer> templates, Instant started, long errorSeconds, long doubtSeconds,
       Counting counting, Instant readAt) {}
 
   /** Creates a clock that has already counted this time with an error. */
-  ErrorClock(ClockedJob job, Duration withError, Instant now) {
+  ErrorClock(ClockedJob job, Set<Integer> templates, Duration withError, Instant now) {
     isOfGang = job.gang() != null;
-    templates = job.templates();
+    this.templates = templates;
+    successes = job.successes();
     started = now.minus(withError);
     readAt = now;
     this.withError = withError;
   }
 
-  /** The clock of the last leader may have been ahead. */
+  /** The clock of the last leader may have been ahead. It may also have missed a success, so every success counts as new. */
   ErrorClock(Stored stored, Instant now) {
     isOfGang = stored.gang;
     templates = Set.copyOf(stored.templates);
     started = Collections.min(List.of(stored.started, now));
     readAt = Collections.min(List.of(stored.readAt, now));
     withError = Duration.ofSeconds(stored.errorSeconds);
-    withoutSandbox = Duration.ofSeconds(stored.noSandboxSeconds);
+    inDoubt = Duration.ofSeconds(stored.doubtSeconds);
     counting = stored.counting;
   }
 
   Stored toStored(String job) {
-    return new Stored(job, isOfGang, templates.stream().sorted().toList(), started, withError.toSeconds(), withoutSandbox.toSeconds(),
+    return new Stored(job, isOfGang, templates.stream().sorted().toList(), started, withError.toSeconds(), inDoubt.toSeconds(),
         counting, readAt);
   }
 
@@ -79,14 +83,14 @@ final class ErrorClock {
     Duration passed = Duration.between(readAt, now);
     switch (counting) {
       case ERROR -> withError = withError.plus(passed);
-      case NO_SANDBOX -> withoutSandbox = withoutSandbox.plus(passed);
+      case DOUBT -> inDoubt = inDoubt.plus(passed);
       case NOTHING -> {
       }
     }
     readAt = now;
     counting = Counting.NOTHING;
     if (culprit != null) {
-      counting = culprit.error.lacksSandbox() ? Counting.NO_SANDBOX : Counting.ERROR;
+      counting = culprit.isDoubtful ? Counting.DOUBT : Counting.ERROR;
       lastCulprit = culprit;
     }
   }
@@ -102,6 +106,13 @@ final class ErrorClock {
       latest.put(pod.uid(), new Run(restarts, isRunning.test(pod) ? since : Instant.MAX));
     }
     runs = latest;
+  }
+
+  /** Notes the number of succeeded members, and returns whether it has grown. It falls when an operator restarts the job. */
+  boolean noteSuccesses(int latest) {
+    boolean hasGrown = latest > successes;
+    successes = latest;
+    return hasGrown;
   }
 
   boolean hasRecovered(PodInfo pod, Instant now) {
@@ -123,14 +134,14 @@ final class ErrorClock {
     return counting != Counting.NOTHING;
   }
 
-  /** Returns the time that has counted for this kind of error. */
-  Duration timeWith(StartError error) {
-    return error.lacksSandbox() ? withoutSandbox : withError;
+  /** Returns the time that has counted for the culprit's kind of error. */
+  Duration timeWith(Culprit culprit) {
+    return culprit.isDoubtful ? inDoubt : withError;
   }
 
   /** Returns whether any kind of error has lasted for the period. */
   boolean hasCounted(Duration period) {
-    return withError.compareTo(period) >= 0 || withoutSandbox.dividedBy(PERIODS_WITHOUT_SANDBOX).compareTo(period) >= 0;
+    return withError.compareTo(period) >= 0 || inDoubt.dividedBy(PERIODS_IN_DOUBT).compareTo(period) >= 0;
   }
 
   /** Returns the latest error, unless it is long past. A container that keeps crashing runs between its errors. */
@@ -140,7 +151,7 @@ final class ErrorClock {
 
   /** Returns whether the kind of the {@linkplain #culprit latest error} has lasted for the period. */
   boolean isOverdue(Duration period) {
-    return culprit().map(Culprit::error)
-        .filter(error -> timeWith(error).dividedBy(error.lacksSandbox() ? PERIODS_WITHOUT_SANDBOX : 1).compareTo(period) >= 0).isPresent();
+    return culprit().filter(last -> timeWith(last).dividedBy(last.isDoubtful ? PERIODS_IN_DOUBT : 1).compareTo(period) >= 0)
+        .isPresent();
   }
 }

@@ -10,6 +10,7 @@ import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.ErrorClock.Culprit;
+import io.berth.services.internal.gangs.StartingPeers.Blame;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.RoomParts;
 import io.fabric8.kubernetes.api.model.Node;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -166,12 +168,12 @@ final class FailingJobs {
       clocks.remove(job.id());
       clock = null;
     }
-    Culprit culprit = job.hasSucceededMember() ? null : culpritIn(job, now);
+    Culprit culprit = culpritIn(job, now);
     if (clock == null) {
       if (culprit == null) {
         return Optional.empty();
       }
-      clock = new ErrorClock(job, olderTimeOf(job, now), now);
+      clock = new ErrorClock(job, job.templates(parts.queueRules().get()), olderTimeOf(job, now), now);
       clock.noteRuns(job.placed(), this::isRunning, now);
       clocks.put(job.id(), clock);
     }
@@ -190,32 +192,31 @@ final class FailingJobs {
     }
     clock.noteRuns(job.placed(), this::isRunning, now);
     boolean hasRecovered = job.isWhole() && !job.dependsOn(pod -> !clock.hasRecovered(pod, now));
-    return hasRecovered || job.hasSucceededMember() || !clock.templates.containsAll(job.templates())
+    boolean hasNewSuccess = job.isWhole() && clock.noteSuccesses(job.successes()); // between two runs, those of earlier ones count too
+    return hasRecovered || hasNewSuccess || !clock.templates.containsAll(job.templates(parts.queueRules().get()))
         || job.placed().stream().flatMap(pod -> parts.queueRules().get().lastCheckpointOf(pod).stream())
             .anyMatch(checkpoint -> checkpoint.isAfter(clock.started) && !checkpoint.isAfter(now));
   }
 
-  /**
-   * A missing sandbox is blamed only if the job could do without the pods that have other errors. Workers and their init containers
-   * crash when they give up on a peer, so crashes do not count while a required pod is still starting.
-   */
+  /** A doubtful error is blamed only if the job could do without the pods that have other errors. */
   private @Nullable Culprit culpritIn(ClockedJob job, Instant now) {
-    Map<String, StartError> errors = new HashMap<>();
-    boolean awaitsPeer = job.dependsOn(pod -> StartError.isStarting(pod.pod()));
-    job.placed().stream().filter(pod -> failingPods.containsKey(pod.uid()) && isReporting(pod))
-        .forEach(pod -> StartError.of(pod.pod()).filter(error -> !(awaitsPeer && error.isCrash()))
-            .ifPresent(error -> errors.put(pod.uid(), error)));
-    if (errors.isEmpty() || !job.dependsOn(pod -> errors.containsKey(pod.uid()))) {
-      return null;
-    }
-    boolean blamesSandbox = !job.dependsOn(pod -> errors.get(pod.uid()) instanceof StartError error && !error.lacksSandbox());
+    StartingPeers peers = StartingPeers.of(job);
+    Map<String, Culprit> culprits = new LinkedHashMap<>();
     for (PodInfo pod : job.placed()) {
-      StartError error = errors.get(pod.uid());
-      if (error != null && error.lacksSandbox() == blamesSandbox) {
-        return new Culprit(pod, error, now);
+      StartError error = failingPods.containsKey(pod.uid()) && isReporting(pod) ? StartError.of(pod.pod()).orElse(null) : null;
+      if (error == null) {
+        continue;
+      }
+      Blame blame = peers.blameFor(pod, error);
+      if (blame != Blame.NONE) {
+        culprits.put(pod.uid(), new Culprit(pod, error, blame == Blame.DOUBTFUL, now));
       }
     }
-    return null;
+    if (culprits.isEmpty() || !job.dependsOn(pod -> culprits.containsKey(pod.uid()))) {
+      return null;
+    }
+    boolean isInDoubt = !job.dependsOn(pod -> culprits.get(pod.uid()) instanceof Culprit culprit && !culprit.isDoubtful());
+    return culprits.values().stream().filter(culprit -> culprit.isDoubtful() == isInDoubt).findFirst().orElse(null);
   }
 
   private boolean isRunning(PodInfo pod) {

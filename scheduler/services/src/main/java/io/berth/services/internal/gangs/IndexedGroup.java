@@ -593,9 +593,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     return strandedIn(count(Member.Phase.BOUND) == 0 ? Set.of() : root.tree().filter(this::isShort).collect(Collectors.toSet()));
   }
 
-  /** Returns the members that would be stranded if the whole gang lacked its minimum. Empty if it really does. */
+  /** Returns all bound members, also after a success. Empty if the gang lacks its minimum. */
   List<PodInfo> strandedAsAWhole() {
-    return strandedIn(hasMinimum() ? Set.of(root) : Set.of());
+    return hasMinimum() ? pods(member -> member.phase == Member.Phase.BOUND) : List.of();
   }
 
   private List<PodInfo> strandedIn(Set<PodGroupInfo> lacking) {

@@ -76,6 +76,8 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, Runs> pasts = new HashMap<>();
   /** The reasons of {@link #setHold}, by the ID of a group or the UID of a Job. */
   private final Map<String, String> holds = new HashMap<>();
+  /** The UIDs of the pods that may pass each of these holds. */
+  private final Map<String, Set<String>> exemptByHold = new HashMap<>();
   private final Instant createdAt;
   private final Set<Member> marked = new LinkedHashSet<>();
   private final Map<String, Set<Member>> byRun = new HashMap<>();
@@ -455,25 +457,37 @@ public final class PodGroupIndex implements PodGroups {
     if (quorum != null) {
       return quorum;
     }
-    String ofGroup = member.group.hold == null ? holds.get(member.group.id) : member.group.hold;
+    String ofGroup = member.group.hold == null ? holdOf(member.group.id, pod) : member.group.hold;
     return ofGroup == null ? holdOfJob(pod) : ofGroup;
   }
 
   /** Returns why the pending pods of this pod's Job are held, or {@code null}. */
   public @Nullable String holdOfJob(PodInfo pod) {
-    return holds.isEmpty() || !pod.nodeName().isEmpty() ? null : holds.get(WatchedJobs.jobOf(pod));
+    return holds.isEmpty() || !pod.nodeName().isEmpty() ? null : holdOf(WatchedJobs.jobOf(pod), pod);
+  }
+
+  private @Nullable String holdOf(String id, PodInfo pod) {
+    return exemptByHold.getOrDefault(id, Set.of()).contains(pod.uid()) ? null : holds.get(id);
   }
 
   boolean hasHold(String id) {
-    return holds.containsKey(id);
+    return holds.containsKey(id) && !exemptByHold.containsKey(id);
+  }
+
+  /** Lets these pods pass a hold, until that is set again. */
+  void exempt(String id, List<PodInfo> pods) {
+    exemptByHold.put(id, Set.copyOf(pods.stream().map(PodInfo::uid).toList()));
   }
 
   /**
    * Holds the pending pods of the group with this ID or of the Job with this UID, also future ones, or with {@code null} ends that. Returns
-   * whether they were held.
+   * whether all of them were held.
    */
   boolean setHold(String id, @Nullable String reason) {
-    return (reason == null ? holds.remove(id) : holds.put(id, reason)) != null;
+    boolean wasHeld = hasHold(id);
+    exemptByHold.remove(id);
+    holds.compute(id, (_, _) -> reason);
+    return wasHeld;
   }
 
   /** Takes in the reported changes, and runs their callbacks. Each query does so first. */

@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,8 @@ final class StalledJobs {
   private final Map<String, Failing> stalled = new TreeMap<>();
   /** The time from which the grace period of each claimed job counts, by its ID. */
   private final Map<String, Instant> claimedSince = new TreeMap<>();
+  /** When each stalled pod of a Job that loses one pod at a time was last offered to the waiting jobs, by its ID. */
+  private final Map<String, Instant> offeredAt = new HashMap<>();
   private Timers.@Nullable Timer reviews;
 
   /** The part of {@link BrokenGangs} that this rule needs. */
@@ -84,7 +87,7 @@ final class StalledJobs {
     this.evictions = evictions;
     jobs = WatchedJobs.of(handle);
     waiting = new UnplacedJobs(handle);
-    yielding = new YieldingJobs(handle, parts.storedState(), waiting, this::startReviews);
+    yielding = new YieldingJobs(handle, parts, waiting, this::startReviews);
     failing = new FailingJobs(handle, parts, this::isFollowed, this::hasGivenWay, this::startReviews);
     remarks = new ObstacleRemarks(waiting, parts.refusals());
     claims = new RoomClaims(waiting);
@@ -142,7 +145,7 @@ final class StalledJobs {
     String what = error.lacksSandbox()
         ? "pod " + culprit.pod().name() + " has no sandbox"
         : "container " + error.container() + " of pod " + culprit.pod().name() + " has reported " + error.reason();
-    return what + " (the job has lost " + clock.timeWith(error).toSeconds() + "s that way)";
+    return what + " (the job has lost " + clock.timeWith(culprit).toSeconds() + "s that way)";
   }
 
   /** Returns whether a stalled gang shows no error just now, so that it may have recovered. */
@@ -211,7 +214,7 @@ final class StalledJobs {
     List<Failing> all = failing.review(now);
     List<Failing> noticed = all.stream().filter(this::isNoticed).toList();
     stalled.clear();
-    withoutHarmfulPods(noticed).stream().filter(this::isStalled).forEach(each -> stalled.put(each.job().id(), each));
+    withoutHarmfulPods(noticed, now).stream().filter(this::isStalled).forEach(each -> stalled.put(each.job().id(), each));
 
     // A pending pod of a failing job would only fail in its sibling's place.
     Set<String> lineages = noticed.stream().map(each -> each.job().lineage()).collect(Collectors.toSet());
@@ -234,9 +237,10 @@ final class StalledJobs {
 
   /**
    * Leaves out the single pods whose eviction could fail a Job in which other pods work. An eviction counts against the Job's backoff
-   * limit, so such a Job loses one pod at a time, and none if it has no retry left.
+   * limit, so such a Job loses one pod at a time, and none if it has no retry left. Its stalled pods take turns until one is claimed.
    */
-  private List<Failing> withoutHarmfulPods(List<Failing> noticed) {
+  private List<Failing> withoutHarmfulPods(List<Failing> noticed, Instant now) {
+    offeredAt.keySet().retainAll(noticed.stream().map(each -> each.job().id()).collect(Collectors.toSet()));
     Map<String, Integer> idleByJob = new HashMap<>();
     noticed.stream().filter(each -> each.job().gang() == null).forEach(each -> idleByJob.merge(each.job().lineage(), 1, Integer::sum));
     if (idleByJob.isEmpty()) {
@@ -244,7 +248,9 @@ final class StalledJobs {
     }
     jobs.watch();
     handle.podWaits().stream().map(PodWait::pod).forEach(pod -> idleByJob.computeIfPresent(WatchedJobs.jobOf(pod), (_, idle) -> idle + 1));
-    Set<String> losingJobs = new HashSet<>();
+    Comparator<Failing> byTurn = Comparator.comparing((Failing each) -> !claimedSince.containsKey(each.job().id()))
+        .thenComparing(each -> offeredAt.getOrDefault(each.job().id(), Instant.MIN));
+    Map<String, Failing> offerByJob = new TreeMap<>();
     List<Failing> harmless = new ArrayList<>();
     for (Failing each : noticed) {
       String uid = each.job().lineage();
@@ -254,10 +260,14 @@ final class StalledJobs {
         continue;
       }
       boolean othersWork = job.active() > idleByJob.getOrDefault(uid, 0) || JobSetPods.jobsOf(each.job().placed().getFirst()) > 1;
-      if (!othersWork || (!job.failsWithNextLoss() && isStalled(each) && losingJobs.add(uid))) {
+      if (!othersWork) {
         harmless.add(each);
+      } else if (!job.failsWithNextLoss() && isStalled(each)) {
+        offerByJob.merge(uid, each, BinaryOperator.minBy(byTurn));
       }
     }
+    offerByJob.values().forEach(each -> offeredAt.put(each.job().id(), now));
+    harmless.addAll(offerByJob.values());
     return harmless;
   }
 

@@ -65,9 +65,9 @@ final class UnplacedJobs {
     return gang == null ? List.of(job) : gang.neededWith(job);
   }
 
-  /** Returns whether the job would start in the room that is free. */
-  boolean wouldStartNow(PodInfo job) {
-    return placeIn(job, TrialView.REAL, List.of()).isPresent();
+  /** Returns the job's pods with their nodes if it would start in the room that is free after these pods have started. */
+  Optional<List<PodInfo>> placeNow(PodInfo job, List<PodInfo> started) {
+    return placeIn(job, TrialView.REAL, started);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.room.RoomParts;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,9 +22,12 @@ import java.util.function.BooleanSupplier;
  */
 final class YieldingJobs {
   private static final Duration LONGEST_STORED = Duration.ofDays(1);
+  /** Each pod that starts by itself costs a trial. */
+  private static final int MOST_PODS_PER_REVIEW = 16;
 
   private final Handle handle;
   private final StoredState storedState;
+  private final RoomParts parts;
   private final UnplacedJobs waiting;
   private final Rotation rotation = new Rotation(Duration.ZERO);
   /** By the {@linkplain ClockedJob#lineageOf lineage}. */
@@ -42,9 +46,10 @@ final class YieldingJobs {
   /** A yielding job whose replacement waits for a node. */
   private record Replacement(Yield entry, List<PodInfo> pending) {}
 
-  YieldingJobs(Handle handle, StoredState storedState, UnplacedJobs waiting, Runnable onRestored) {
+  YieldingJobs(Handle handle, RoomParts parts, UnplacedJobs waiting, Runnable onRestored) {
     this.handle = handle;
-    this.storedState = storedState;
+    this.parts = parts;
+    storedState = parts.storedState();
     this.waiting = waiting;
     storedState.add("yieldingJobs", Yield.class, () -> List.copyOf(yields.values()),
         entries -> entries.forEach(stored -> restore(stored, onRestored)));
@@ -79,7 +84,8 @@ final class YieldingJobs {
       IndexedGroup gang = index().withId(entry.job);
       List<PodInfo> pending = gang == null ? pendingByJob.getOrDefault(entry.job, List.of()) : gang.pending();
       boolean hasStarted = !index().hasHold(entry.job) && pending.isEmpty() && (gang == null || gang.hasMinimum());
-      boolean isCorrected = !entry.templates.isEmpty() && !ClockedJob.templatesOf(pending).stream().allMatch(entry.templates::contains);
+      boolean isCorrected = !entry.templates.isEmpty()
+          && !ClockedJob.templatesOf(pending, parts.queueRules().get()).stream().allMatch(entry.templates::contains);
       if (hasStarted || isCorrected || !now.isBefore(entry.until)) {
         yields.remove(entry.job);
         storedState.changed();
@@ -91,16 +97,16 @@ final class YieldingJobs {
       }
     }
     if (!replacements.isEmpty() && othersCanStart.getAsBoolean()) {
-      replacements.forEach(replacement -> setGate(replacement, false));
+      replacements.forEach(replacement -> setGate(replacement, List.of()));
       return;
     }
     // An open gate closes again unless this review finds room for the job.
-    Map<String, Boolean> fits = new HashMap<>();
+    Map<String, List<PodInfo>> fits = new HashMap<>();
     for (Replacement replacement : rotation.next(replacements, each -> each.entry.job, now)) {
       rotation.tried(replacement.entry.job, now);
-      fits.put(replacement.entry.job, wouldStart(replacement));
+      fits.put(replacement.entry.job, startingPodsOf(replacement));
     }
-    replacements.forEach(replacement -> setGate(replacement, fits.getOrDefault(replacement.entry.job, false)));
+    replacements.forEach(replacement -> setGate(replacement, fits.getOrDefault(replacement.entry.job, List.of())));
   }
 
   private Map<String, List<PodInfo>> pendingSinglePods() {
@@ -111,20 +117,41 @@ final class YieldingJobs {
     return byJob;
   }
 
-  private boolean wouldStart(Replacement replacement) {
+  /** Returns the pods that would start in free room. A gang that lacks its minimum passes as a whole. */
+  private List<PodInfo> startingPodsOf(Replacement replacement) {
     boolean wasClosed = index().setHold(replacement.entry.job, null); // the trial would meet the gate too
-    boolean fits = waiting.wouldStartNow(replacement.pending.getFirst());
+    IndexedGroup gang = index().withId(replacement.entry.job);
+    List<PodInfo> starting = gang == null || gang.hasMinimum()
+        ? placeOneByOne(replacement.pending)
+        : waiting.placeNow(replacement.pending.getFirst(), List.of()).map(_ -> replacement.pending).orElse(List.of());
     if (wasClosed) {
       close(replacement.entry);
     }
-    return fits;
+    return starting;
   }
 
-  /** Pods that are in the scheduling queue meet a closed gate when they are activated. */
-  private void setGate(Replacement replacement, boolean isOpen) {
-    if (isOpen) {
-      open(replacement.entry, replacement.pending);
-    } else if (!close(replacement.entry)) {
+  private List<PodInfo> placeOneByOne(List<PodInfo> pending) {
+    List<PodInfo> started = new ArrayList<>();
+    for (PodInfo pod : pending) {
+      if (started.stream().map(PodInfo::uid).anyMatch(pod.uid()::equals)) { // with its subgroup
+        continue;
+      }
+      List<PodInfo> placed = waiting.placeNow(pod, started).orElse(List.of());
+      started.addAll(placed);
+      if (placed.isEmpty() || started.size() >= MOST_PODS_PER_REVIEW) {
+        break;
+      }
+    }
+    return started;
+  }
+
+  /** Opens the gate for these pods only, since a further one would evict. Pods in the scheduling queue meet it when they are activated. */
+  private void setGate(Replacement replacement, List<PodInfo> passing) {
+    boolean wasClosed = close(replacement.entry);
+    if (!passing.isEmpty()) {
+      index().exempt(replacement.entry.job, passing);
+    }
+    if (!wasClosed || !passing.isEmpty()) {
       handle.activator().activate(replacement.pending);
     }
   }

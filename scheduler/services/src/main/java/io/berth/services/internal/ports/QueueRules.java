@@ -53,6 +53,19 @@ public interface QueueRules {
     return ObjectTimes.lastCheckpointOf(placed.pod());
   }
 
+  /**
+   * Returns the UID of the pod's topmost owner, which an operator's restart keeps, and a user's resubmission changes. Empty if the pod's
+   * owners are not followed, or if that owner submits many jobs, as a CronJob does. Provisional while the pod {@link #awaitsOwner}.
+   */
+  default Optional<String> submittedOwnerOf(PodInfo pod) {
+    return Optional.empty();
+  }
+
+  /** Returns whether an owner of the pod is still being looked up. */
+  default boolean awaitsOwner(PodInfo pod) {
+    return false;
+  }
+
   /** Returns the search for victims if the preemptor has a queue. Any other pod gets upstream's victims. */
   default Optional<QueueSearch> searchFor(PodInfo preemptor) {
     return Optional.empty();

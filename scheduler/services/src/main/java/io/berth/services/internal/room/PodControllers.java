@@ -51,7 +51,6 @@ import org.jspecify.annotations.Nullable;
  * Argo Rollout, counts as a Deployment.
  */
 public final class PodControllers {
-  public static final String LEADER_WORKER_SET_LABEL = LeaderWorkerSetPods.NAME_LABEL;
   /** The kinds that a plugin which calls {@link #of} must list as optional. */
   public static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
 
@@ -186,7 +185,7 @@ public final class PodControllers {
       case "ReplicaSet" -> deploymentOf(pod).map(name -> new Replica("Deployment " + name, name)).orElse(null);
       default -> null;
     };
-    String parent = pod.labels().get(LEADER_WORKER_SET_LABEL);
+    String parent = pod.labels().get(LeaderWorkerSetPods.NAME_LABEL);
     return replica == null || parent == null ? replica : new Replica("LeaderWorkerSet " + pod.namespace() + "/" + parent, replica.position);
   }
 
@@ -275,7 +274,7 @@ public final class PodControllers {
     if (!"StatefulSet".equals(owner.getKind())) {
       return !isDaemon(pod) && revisionsOf(replica.position).anyMatch(PodControllers::lacksPods);
     }
-    return Stream.of(owner.getName(), pod.labels().getOrDefault(LEADER_WORKER_SET_LABEL, owner.getName()))
+    return Stream.of(owner.getName(), pod.labels().getOrDefault(LeaderWorkerSetPods.NAME_LABEL, owner.getName()))
         .anyMatch(name -> lacksReadyPods(statefulSets.get(pod.namespace(), name)));
   }
 
@@ -329,7 +328,7 @@ public final class PodControllers {
 
   private Optional<StatefulSet> plainStatefulSetOf(PodInfo pod) {
     return Optional.ofNullable(OwnerReferences.controllerOf(pod.pod()))
-        .filter(owner -> "StatefulSet".equals(owner.getKind()) && !pod.labels().containsKey(LEADER_WORKER_SET_LABEL))
+        .filter(owner -> "StatefulSet".equals(owner.getKind()) && !pod.labels().containsKey(LeaderWorkerSetPods.NAME_LABEL))
         .map(owner -> statefulSets.get(pod.namespace(), owner.getName())).filter(set -> !set.isMarkedForDeletion());
   }
 
@@ -397,7 +396,7 @@ public final class PodControllers {
 
   /** The StatefulSet of a LeaderWorkerSet's workers is deleted with their leader. They come back if that leader does. */
   private boolean isWantedByStatefulSet(PodInfo pod, OwnerReference owner) {
-    String leaders = pod.labels().get(LEADER_WORKER_SET_LABEL);
+    String leaders = pod.labels().get(LeaderWorkerSetPods.NAME_LABEL);
     String group = pod.labels().get(LeaderWorkerSetPods.GROUP_INDEX_LABEL);
     return (leaders == null || group == null)
         ? wantsPod(statefulSets.get(pod.namespace(), owner.getName()), pod.name())
