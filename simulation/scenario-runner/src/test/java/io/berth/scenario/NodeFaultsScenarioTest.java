@@ -2,6 +2,7 @@ package io.berth.scenario;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,7 +83,7 @@ final class NodeFaultsScenarioTest {
 
   @Test
   void aPodWithoutASandboxStartsAfterTheRepair() {
-    broken(NodeFault.noSandbox()).arrives(pod("a").cpu("1")).after(ofSeconds(600))
+    broken(NodeFault.noSandbox()).arrives(pod("a").cpu("1")).after(ofMinutes(10))
         .then(stage -> {
           assertThat(status(stage, "a").getPhase()).isEqualTo("Pending");
           assertThat(container(stage).getState().getWaiting().getReason()).isEqualTo("ContainerCreating");
@@ -95,7 +96,7 @@ final class NodeFaultsScenarioTest {
   @Test
   void aHangingPodEndsWithTheRepair() {
     broken(NodeFault.neverEndsPods()).arrives(pod("a").cpu("1")).after(ofSeconds(5))
-        .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(600))
+        .when("it is deleted", stage -> stage.delete("a")).after(ofMinutes(10))
         .then(stage -> {
           assertThat(status(stage, "a").getPhase()).isEqualTo("Running");
           assertThat(container(stage).getState().getTerminated().getReason()).isEqualTo("Error");
@@ -108,15 +109,15 @@ final class NodeFaultsScenarioTest {
   @Test
   void aPodThatIsDeletedInItsBackOffKeepsTheExitCodeOfItsCrash() {
     broken(NodeFault.neverEndsPods()).arrives(pod("a").cpu("1").annotation("berth.io/simulated-crash-after", "100s"))
-        .after(ofSeconds(600))
-        .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(60))
+        .after(ofMinutes(10))
+        .when("it is deleted", stage -> stage.delete("a")).after(ofMinutes(1))
         .then(stage -> assertThat(container(stage).getState().getTerminated().getExitCode()).isEqualTo(1)).run();
   }
 
   @Test
   void aPodThatIsDeletedBeforeItsStartCountsAsKilled() {
-    broken(NodeFault.noSandbox()).arrives(pod("a").cpu("1").finalizer("example.com/keep")).after(ofSeconds(600))
-        .when("it is deleted", stage -> stage.delete("a")).after(ofSeconds(60))
+    broken(NodeFault.noSandbox()).arrives(pod("a").cpu("1").finalizer("example.com/keep")).after(ofMinutes(10))
+        .when("it is deleted", stage -> stage.delete("a")).after(ofMinutes(1))
         .then(stage -> assertThat(container(stage).getState().getTerminated().getExitCode()).isEqualTo(137)).run();
   }
 
@@ -124,7 +125,7 @@ final class NodeFaultsScenarioTest {
   @Test
   void aCrashedContainerIsTerminatedThenBacksOffThenRestarts() {
     Scenario.withNodes(node("n1").cpu("4")).arrives(pod("a").cpu("1").annotation("berth.io/simulated-crash-after", "100s"))
-        .after(ofSeconds(600))
+        .after(ofMinutes(10))
         .then(stage -> {
           assertThat(container(stage).getRestartCount()).isEqualTo(4);
           assertThat(container(stage).getState().getTerminated().getFinishedAt()).isEqualTo("2026-01-01T00:09:35Z");

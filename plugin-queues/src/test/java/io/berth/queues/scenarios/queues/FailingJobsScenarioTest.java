@@ -60,9 +60,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class FailingJobsScenarioTest {
   private static final String REMARK = "A job in its way cannot start.";
-  private static final UnaryOperator<PodFixture> WRONG_IMAGE = pod -> pod.annotation("berth.io/simulated-start-error", "ImagePullBackOff");
+  private static final UnaryOperator<PodFixture> WRONG_IMAGE = failingWith("ImagePullBackOff");
   private static final UnaryOperator<PodFixture> HEALTHY = UnaryOperator.identity();
-  private static final UnaryOperator<KubeletOptions> ENDLESS = options -> options.withRunTime(_ -> Optional.empty());
 
   /** Returns a cluster with this many nodes of eight GPUs. */
   private static Scenario nodes(int count) {
@@ -71,7 +70,15 @@ final class FailingJobsScenarioTest {
 
   private static Scenario nodes(int count, KaiQueue a) {
     return cluster(FairShare.factory(), IntStream.range(0, count).map(_ -> 8).toArray()).using(Backfill.NAME, Backfill.factory())
-        .kubelets(ENDLESS).with(a, queue("b", "", 0), KaiPodGroup.of("default", "g", "a").withMinMember(2));
+        .kubelets(FailingJobsScenarioTest::endless).with(a, queue("b", "", 0), KaiPodGroup.of("default", "g", "a").withMinMember(2));
+  }
+
+  private static KubeletOptions endless(KubeletOptions options) {
+    return options.withRunTime(_ -> Optional.empty());
+  }
+
+  private static UnaryOperator<PodFixture> failingWith(String reason) {
+    return pod -> pod.annotation("berth.io/simulated-start-error", reason);
   }
 
   private static UnaryOperator<PodFixture> crashingAfter(String time) {
@@ -443,7 +450,7 @@ final class FailingJobsScenarioTest {
   @Test
   void aSinglePodWithAClaimGivesWay() {
     UnaryOperator<PodFixture> queued = pod -> pod.label("kai.scheduler/queue", "a");
-    cluster(FairShare.factory(), 0).kubelets(ENDLESS).withClaimController()
+    cluster(FairShare.factory(), 0).kubelets(FailingJobsScenarioTest::endless).withClaimController()
         .with(queue("a", "", 1), DeviceFixtures.deviceClass("gpu"), DeviceFixtures.slice("n0", "gpu-0"),
             DeviceFixtures.claim("first", "gpu", 1), DeviceFixtures.claim("second", "gpu", 1))
         .arrives(WRONG_IMAGE.apply(ofJob("typo", queued.apply(pod("s0").cpu("1").claims("first"))))).after(ofSeconds(5))
@@ -475,7 +482,7 @@ final class FailingJobsScenarioTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aJobWithWorkingPodsLosesTheStalledPodWhoseNodeIsNeeded(int needed) {
-    cluster(FairShare.factory(), 4, needed == 1 ? 8 : 4, needed == 2 ? 8 : 4).kubelets(ENDLESS)
+    cluster(FairShare.factory(), 4, needed == 1 ? 8 : 4, needed == 2 ? 8 : 4).kubelets(FailingJobsScenarioTest::endless)
         .with(queue("a", "", 16), queue("b", "", 0), job("typo", 3, 6))
         .arrives(WRONG_IMAGE.apply(ofJob("typo", in("a", "s" + needed, 8)))).after(ofSeconds(1))
         .arrives(ofJob("typo", in("a", "s0", 4)), WRONG_IMAGE.apply(ofJob("typo", in("a", "s" + (3 - needed), 4))))

@@ -83,7 +83,7 @@ public final class AvoidedNodes {
     if (needsHangingNode) {
       searches.add(new Avoidance(all.hanging(), Set.of(), placed.stream().anyMatch(room::hasEvictedInVain)));
     }
-    return searches;
+    return List.copyOf(searches);
   }
 
   private Set<String> hangingFor(List<PodInfo> pods, Snapshot snapshot) {
