@@ -141,7 +141,7 @@ final class FailingJobsScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"20s, 45", "75s, 60", "9m, 180"})
+  @CsvSource({"20s, 40", "75s, 45", "9m, 70"})
   void aGangThatKeepsCrashingGivesWay(String run, int minutes) {
     besideWaiter(nodes(2), gang(0, crashingAfter(run))).after(ofMinutes(35)).then(evicted())
         .after(ofMinutes(minutes - 35)).then(evicted("g0", "g1")).then(placed("waiter", 1)).run();

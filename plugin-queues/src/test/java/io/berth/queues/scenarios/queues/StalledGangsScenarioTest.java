@@ -175,7 +175,7 @@ class StalledGangsScenarioTest {
       story.after(ofMinutes(4)).when("it restarts", reports("g1", RUNNING)).after(ofSeconds(20))
           .when("it crashes", reports("g1", "CrashLoopBackOff"));
     }
-    story.after(ofMinutes(5)).then(evicted("g0", "g1")).run();
+    story.after(ofMinutes(2)).then(evicted("g0", "g1")).run();
   }
 
   @Test

@@ -32,6 +32,7 @@ final class ErrorClock {
   private Duration inDoubt = Duration.ZERO;
   private Counting counting = Counting.NOTHING;
   private Instant readAt;
+  private Instant countedUntil = Instant.EPOCH;
   private int successes;
   private @Nullable Culprit lastCulprit;
   /** The placed pods at the last reading, by UID. */
@@ -80,12 +81,11 @@ final class ErrorClock {
 
   /** Adds the time since the last reading, and notes the error that keeps the job from working now. */
   void read(@Nullable Culprit culprit, Instant now) {
-    Duration passed = Duration.between(readAt, now);
-    switch (counting) {
-      case ERROR -> withError = withError.plus(passed);
-      case DOUBT -> inDoubt = inDoubt.plus(passed);
-      case NOTHING -> {
-      }
+    if (isCounting()) {
+      count(counting == Counting.DOUBT, Duration.between(readAt, now));
+      countedUntil = now;
+    } else if (culprit != null && endsShortRun(culprit, now)) {
+      count(culprit.isDoubtful, Duration.between(countedUntil, now));
     }
     readAt = now;
     counting = Counting.NOTHING;
@@ -93,6 +93,20 @@ final class ErrorClock {
       counting = culprit.isDoubtful ? Counting.DOUBT : Counting.ERROR;
       lastCulprit = culprit;
     }
+  }
+
+  private void count(boolean isDoubtful, Duration time) {
+    if (isDoubtful) {
+      inDoubt = inDoubt.plus(time);
+    } else {
+      withError = withError.plus(time);
+    }
+  }
+
+  /** A short run between two crashes is a part of the crash loop. Only the second crash shows that. */
+  private boolean endsShortRun(Culprit culprit, Instant now) {
+    return lastCulprit != null && lastCulprit.error.isCrash() && culprit.error.isCrash() && lastCulprit.isDoubtful == culprit.isDoubtful
+        && runs.containsKey(lastCulprit.pod.uid()) && !countedUntil.plus(StartError.SHORT_RUN).isBefore(now);
   }
 
   /** Notes which pods run. A crash between two readings shows in the number of restarts. */
