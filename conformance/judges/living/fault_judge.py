@@ -155,9 +155,12 @@ def unused_room(run, period):
         if run.places(job, free) >= count:
             yield ('waits-beside-idle-gpus', job), (PATIENCE, f'{job} fits free GPUs')
             continue
+        reserved = run.reserved(period.start, job)
         for holder in sorted(holders - {job}):
-            if run.places(job, free + by_node(run, (pod for pod in idle if pod.job == holder))) >= count:
-                has_no_sandbox = any(pod.job == holder and 'noSandbox' in run.faults(pod.node, pod.bound) for pod in period.placed)
+            held = [pod for pod in idle if pod.job == holder and pod.node not in reserved]
+            if run.places(job, free + by_node(run, held)) >= count:
+                has_no_sandbox = any(pod.job == holder and 'noSandbox' in run.faults(pod.node, pod.bound)
+                                     and pod.bound <= period.start and any(other.bound < pod.gone for other in held) for pod in run.pods)
                 patience = PATIENCE_WITHOUT_SANDBOX if has_no_sandbox else PATIENCE
                 yield ('gpus-held-without-work', holder), (patience, f'{holder} does no work while jobs such as {job} wait for its GPUs')
 
