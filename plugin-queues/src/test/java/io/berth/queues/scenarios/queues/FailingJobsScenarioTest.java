@@ -536,6 +536,16 @@ final class FailingJobsScenarioTest {
         .arrives(corrected.apply(member(2)), corrected.apply(member(3))).after(ofMinutes(3)).then(placed("g", started)).run();
   }
 
+  @ParameterizedTest
+  @CsvSource({"n0, n1", "n1, n0"})
+  void aJobDoesNotReturnToTheNodeThatMadeNoSandboxForIt(String broken, String healthy) {
+    nodes(2).when("a node breaks", stage -> stage.breakNode(broken, NodeFault.noSandbox()))
+        .arrives(single("s0").node(broken)).after(ofSeconds(5))
+        .arrives(ofJob("other", in("b", "other", 8))).after(ofSeconds(5)).arrives(waiter()).after(ofMinutes(127)).then(evicted("s0"))
+        .when("the others end", stage -> stage.delete("other").delete("waiter")).after(ofMinutes(1)).arrives(single("s1"))
+        .after(ofMinutes(1)).then(stage -> assertThat(stored(stage, "s1").getSpec().getNodeName()).isEqualTo(healthy)).run();
+  }
+
   @Test
   void aNodeWithoutSandboxesCostsOneJobInFourPeriods() {
     besideWaiter(nodes(1).when("n0 breaks", stage -> stage.breakNode("n0", NodeFault.noSandbox())), single("s0"))

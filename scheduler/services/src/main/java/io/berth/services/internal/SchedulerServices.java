@@ -94,7 +94,7 @@ public final class SchedulerServices {
     admissionFailures = new AdmissionFailures(timers);
     ages = new PodAges(shareRules, rules, timers);
     var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, ruleRefusals, searchFailures,
-        clusterFacts, rules, queueRules, ages, engine, deviceRules);
+        clusterFacts, rules, queueRules, ages, admissionFailures, engine, deviceRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -102,7 +102,7 @@ public final class SchedulerServices {
     precedence = tracker.precedence();
     retries = tracker.retries();
     unreleased = tracker.unreleased();
-    avoidedNodes = new AvoidedNodes(tracker, admissionFailures);
+    avoidedNodes = new AvoidedNodes(tracker, admissionFailures, deviceRules);
     waitAllowance = tracker.waitAllowance();
     shortcutCheck = held.shortcutCheck();
   }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes whose kubelets have lately rejected a pod at admission, by the pod's controller. The controller's other pods avoid these nodes
- * as long as they fit elsewhere. For the scheduler's thread.
+ * The nodes whose kubelets have lately rejected a pod at admission, or made no sandbox for it, by the pod's controller. The controller's
+ * other pods avoid these nodes as long as they fit elsewhere. For the scheduler's thread.
  *
  * <p>A controller's nodes are avoided for five minutes after its first failure. Each further failure doubles that period, up to an hour,
  * and renews it for all of them: a Job would otherwise forget its first bad node while it meets the next ones. A Job's period begins after
@@ -121,6 +122,19 @@ public final class AdmissionFailures {
       history.period = doubled.compareTo(LONGEST_PERIOD) < 0 ? doubled : LONGEST_PERIOD;
     }
     return counts;
+  }
+
+  /**
+   * Records a pod that is evicted because its node has made no sandbox for it. That has cost hours, so the node is avoided for the longest
+   * period, from the time at which the replacement may take room again.
+   */
+  public void lackedSandbox(PodInfo pod, Instant returnsAt) {
+    suspect(pod);
+    conclude(pod, Finding.REJECTED);
+    History history = historyOf(pod);
+    if (history != null) {
+      history.until = Collections.max(List.of(history.until, returnsAt.plus(LONGEST_PERIOD)));
+    }
   }
 
   private Instant endOf(Duration period, PodInfo pod) {

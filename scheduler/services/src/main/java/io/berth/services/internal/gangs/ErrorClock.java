@@ -95,6 +95,11 @@ final class ErrorClock {
     }
   }
 
+  /** Notes that the job waits for a member or a node, so that this time belongs to no short run. */
+  void noteWait() {
+    countedUntil = Instant.EPOCH;
+  }
+
   private void count(boolean isDoubtful, Duration time) {
     if (isDoubtful) {
       inDoubt = inDoubt.plus(time);

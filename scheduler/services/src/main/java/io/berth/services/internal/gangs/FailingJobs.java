@@ -180,6 +180,9 @@ final class FailingJobs {
     if (clock.isCounting() || job.gang() != null || !job.placed().isEmpty()) { // otherwise the last reading dates the gang's absence
       clock.read(culprit, now);
     }
+    if (culprit == null && (!job.isWhole() || job.dependsOn(pod -> StartError.isStarting(pod.pod()) || !isReporting(pod)))) {
+      clock.noteWait();
+    }
     return Optional.of(new Failing(job, clock));
   }
 

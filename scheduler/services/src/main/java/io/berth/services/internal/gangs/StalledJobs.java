@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.StartError;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.BoundedMaps;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.ErrorClock.Culprit;
@@ -49,6 +50,7 @@ final class StalledJobs {
   private final Handle handle;
   private final Evictions evictions;
   private final WatchedJobs jobs;
+  private final AdmissionFailures admissionFailures;
   private final Map<String, Duration> periodByProfile = new HashMap<>();
   private final UnplacedJobs waiting;
   private final YieldingJobs yielding;
@@ -86,6 +88,7 @@ final class StalledJobs {
     this.handle = handle;
     this.evictions = evictions;
     jobs = WatchedJobs.of(handle);
+    admissionFailures = parts.admissionFailures();
     waiting = new UnplacedJobs(handle);
     yielding = new YieldingJobs(handle, parts, waiting, this::startReviews);
     failing = new FailingJobs(handle, parts, this::isFollowed, this::hasGivenWay, this::startReviews);
@@ -177,6 +180,8 @@ final class StalledJobs {
     Culprit culprit = victim.clock().culprit().orElseThrow();
     Instant until = handle.timers().now().plus(periodOf(culprit)).truncatedTo(ChronoUnit.SECONDS);
     victim.job().placed().forEach(pod -> evictedPods.put(pod.uid(), true));
+    victim.job().placed().stream().filter(pod -> StartError.of(pod.pod()).filter(StartError::lacksSandbox).isPresent())
+        .forEach(pod -> admissionFailures.lackedSandbox(pod, until));
     yielding.begin(new YieldingJobs.Yield(victim.job().lineage(), victim.clock().templates.stream().sorted().toList(),
         culprit.error().reason(), until));
   }

@@ -2,9 +2,11 @@ package io.berth.services.internal.ports;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.devices.SelectorEvaluator;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,13 @@ public interface DeviceRules {
   /** Returns the allocation of each claim of a placed pod, in the order of its claims. It works in a trial and in the cluster. */
   default List<AllocationResult> devicesOf(PodInfo placed) {
     return List.of();
+  }
+
+  /** Returns the GPUs of a placed pod by their usual names. Each allocated device counts as a whole one. */
+  default double usualGpusOf(PodInfo placed) {
+    long devices = devicesOf(placed).stream().flatMap(claim -> Stream.ofNullable(claim.getDevices()))
+        .flatMap(allocated -> allocated.getResults().stream()).filter(device -> GpuNames.USUAL.isDriver(device.getDriver())).count();
+    return GpuNames.USUAL.count(placed.resources().onNode()).doubleValue() + (double) devices;
   }
 
   /** Returns whether the pod is not bound, and its claims may take resources of its node: see {@link SizeByNode}. */

@@ -6,7 +6,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
 import io.berth.objects.internal.ObjectTimes;
-import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.services.internal.base.GangLookup;
 import java.time.Instant;
 import java.util.HashSet;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +41,7 @@ public interface QueueRules {
 
   /** Returns whether a placed pod has GPUs. Queues may count other resources and drivers as GPUs than the usual ones. */
   default boolean usesGpus(PodInfo placed, DeviceRules devices) {
-    return GpuNames.USUAL.count(placed.resources().onNode()).signum() > 0 || devices.devicesOf(placed).stream()
-        .flatMap(claim -> Stream.ofNullable(claim.getDevices())).flatMap(allocated -> allocated.getResults().stream())
-        .anyMatch(device -> GpuNames.USUAL.isDriver(device.getDriver()));
+    return devices.usualGpusOf(placed) > 0;
   }
 
   /** Returns when a placed pod has last saved its work, by its own report. Queues also ask the plugins of its profile. */

@@ -1,5 +1,6 @@
 package io.berth.services.internal.room;
 
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterFacts;
 import io.berth.services.internal.ports.DeviceRules;
@@ -27,5 +28,6 @@ public record RoomParts(
     Supplier<SchedulingRules> rules,
     Supplier<QueueRules> queueRules,
     PodAges ages,
+    AdmissionFailures admissionFailures,
     EngineView engine,
     Supplier<DeviceRules> deviceRules) {}

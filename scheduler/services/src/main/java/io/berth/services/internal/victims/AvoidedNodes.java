@@ -7,6 +7,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.services.internal.base.AdmissionFailures;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.room.RoomTracker;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +47,13 @@ public final class AvoidedNodes {
 
   private final RoomTracker room;
   private final AdmissionFailures admissionFailures;
+  private final Supplier<DeviceRules> deviceRules;
 
   /** Creates the view of these services' records. */
-  public AvoidedNodes(RoomTracker room, AdmissionFailures admissionFailures) {
+  public AvoidedNodes(RoomTracker room, AdmissionFailures admissionFailures, Supplier<DeviceRules> deviceRules) {
     this.room = room;
     this.admissionFailures = admissionFailures;
+    this.deviceRules = deviceRules;
   }
 
   /** Returns all nodes that a search for these pods would rather avoid. */
@@ -110,18 +114,21 @@ public final class AvoidedNodes {
     return node != null && NodeStates.isReady(node.node());
   }
 
-  /** Returns the price of victims for a search without queues, which knows no charges: their CPUs times their work and the base loss. */
+  /** Returns the price of victims for a search that knows no charges: their GPUs and CPUs times their work and the base loss. */
   public VictimPrice priceOf(Collection<PodInfo> victims, int budgetViolations) {
     Instant now = room.handle().timers().now();
+    double gpuSeconds = 0;
     double cpuSeconds = 0;
     for (PodInfo victim : victims) {
       if (!victim.terminating()) {
         Instant start = victim.startTime();
         long worked = start == null || LongRunning.isPlainServer(victim) ? 0 : Math.max(0, Duration.between(start, now).toSeconds());
         double cpus = (double) Math.max(LEAST_MILLICORES, victim.resources().onNode().get(ResourceName.CPU)) / 1000;
-        cpuSeconds += cpus * (double) (worked + BASE_LOSS.toSeconds());
+        double seconds = (double) (worked + BASE_LOSS.toSeconds());
+        gpuSeconds += deviceRules.get().usualGpusOf(victim) * seconds;
+        cpuSeconds += cpus * seconds;
       }
     }
-    return new VictimPrice(budgetViolations, Integer.MIN_VALUE, new EvictionHarm(0, cpuSeconds, EvictionHarm.NONE.effect()));
+    return new VictimPrice(budgetViolations, Integer.MIN_VALUE, new EvictionHarm(gpuSeconds, cpuSeconds, EvictionHarm.NONE.effect()));
   }
 }
