@@ -144,7 +144,7 @@ def long_idleness(run):
 
 
 def unused_room(run, period):
-    """Yields ((kind, job), (patience, text)) if a pending job fits the free GPUs, or those and the GPUs of one job that does no work."""
+    """Yields ((kind, job), (patience, text)) if a pending job fits the free GPUs, or those and the GPUs of jobs that do no work."""
     idle = held_without_work(run, period)
     # Simulated members finish one by one. A real gang would not have left a stuck member behind, so such a gang is only a cost.
     holders = {pod.job for pod in idle} - {pod.job for pod in run.pods if pod.finished and pod.gone <= period.start}
@@ -156,13 +156,22 @@ def unused_room(run, period):
             yield ('waits-beside-idle-gpus', job), (PATIENCE, f'{job} fits free GPUs')
             continue
         reserved = run.reserved(period.start, job)
-        for holder in sorted(holders - {job}):
-            held = [pod for pod in idle if pod.job == holder and pod.node not in reserved]
-            if run.places(job, free + by_node(run, held)) >= count:
-                has_no_sandbox = any(pod.job == holder and 'noSandbox' in run.faults(pod.node, pod.bound)
-                                     and pod.bound <= period.start and any(other.bound < pod.gone for other in held) for pod in run.pods)
-                patience = PATIENCE_WITHOUT_SANDBOX if has_no_sandbox else PATIENCE
-                yield ('gpus-held-without-work', holder), (patience, f'{holder} does no work while jobs such as {job} wait for its GPUs')
+        held = {holder: [pod for pod in idle if pod.job == holder and pod.node not in reserved] for holder in sorted(holders - {job})}
+        held = {holder: pods for holder, pods in held.items() if pods}
+
+        def suffice(names):
+            return run.places(job, free + by_node(run, (pod for name in names for pod in held[name]))) >= count
+
+        for names in [[holder] for holder in held if suffice([holder])] or ([list(held)] if suffice(held) else []):
+            has_no_sandbox = any(lacks_sandbox(run, period, held[name]) for name in names)
+            patience, who = PATIENCE_WITHOUT_SANDBOX if has_no_sandbox else PATIENCE, ' and '.join(names)
+            yield ('gpus-held-without-work', who), (patience, f'jobs such as {job} wait for the idle GPUs of {who}')
+
+
+def lacks_sandbox(run, period, pods):
+    """Whether these pods of one job, or a member that was placed beside them, got a node that made no sandbox."""
+    return any(member.job == pod.job and member.bound <= period.start and pod.bound < member.gone
+               and 'noSandbox' in run.faults(member.node, member.bound) for pod in pods for member in run.pods)
 
 
 def second_victims(run):
