@@ -21,6 +21,7 @@ import io.berth.profile.DefaultProfile;
 import io.berth.scenario.Replay;
 import io.berth.scenario.ScenarioAssertions;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.base.AdmissionFailures;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.ClusterRecorder;
@@ -99,7 +100,9 @@ final class VanishedPodsTest {
 
   @AfterEach
   void close() {
-    requireNonNull(scheduler).close();
+    if (scheduler != null) {
+      scheduler.close();
+    }
     pass(Duration.ofSeconds(1));
   }
 
@@ -356,5 +359,23 @@ final class VanishedPodsTest {
 
     ScenarioAssertions.assertThat(Replay.of(RecordingReader.read(new ByteArrayInputStream(file.toByteArray())))
         .using(GpuPacking.NAME, GpuPacking.factory()).run()).hasPods(2).placesPodsAsRecorded();
+  }
+
+  @Test
+  void aMissingSandboxIsRememberedDespiteAnAdmissionAndAShorterFailure() {
+    var failures = new AdmissionFailures(time);
+    failures.lackedSandbox(replica().node("n1").info(), time.now().plus(Duration.ofMinutes(30)));
+
+    PodInfo retry = replica().node("n1").info();
+    failures.bound(retry);
+    failures.admitted(retry);
+    PodInfo rejected = replica().node("n2").info();
+    failures.suspect(rejected);
+    failures.conclude(rejected, AdmissionFailures.Finding.REJECTED);
+
+    pass(Duration.ofMinutes(89));
+    assertThat(failures.avoidedBy(List.of(replica().info()))).contains("n1");
+    pass(Duration.ofMinutes(1));
+    assertThat(failures.avoidedBy(List.of(replica().info()))).isEmpty();
   }
 }

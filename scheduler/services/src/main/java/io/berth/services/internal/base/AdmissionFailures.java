@@ -53,6 +53,10 @@ public final class AdmissionFailures {
     /** The period that the next failure starts. */
     Duration period = FIRST_PERIOD;
     Instant until = Instant.MIN;
+
+    void extendTo(Instant time) {
+      until = Collections.max(List.of(until, time));
+    }
   }
 
   /** The departures of one controller's pods from one node. */
@@ -62,6 +66,8 @@ public final class AdmissionFailures {
     boolean isSuspect;
     boolean hasFailed;
     boolean wasUnknown;
+    /** True if the node has made no sandbox. Such a node still admits pods, so an admission proves nothing. */
+    boolean lackedSandbox;
     /** True if a pod has been bound to the node since its last failure. */
     boolean isRetried;
     /** The UID of the last pod that was bound to the node since. An earlier sibling's start proves nothing. */
@@ -117,7 +123,7 @@ public final class AdmissionFailures {
     if (counts && (!mark.hasFailed || mark.isRetried)) {
       mark.hasFailed = true;
       mark.isRetried = false;
-      history.until = endOf(history.period, pod);
+      history.extendTo(endOf(history.period, pod));
       Duration doubled = history.period.multipliedBy(2);
       history.period = doubled.compareTo(LONGEST_PERIOD) < 0 ? doubled : LONGEST_PERIOD;
     }
@@ -132,8 +138,10 @@ public final class AdmissionFailures {
     suspect(pod);
     conclude(pod, Finding.REJECTED);
     History history = historyOf(pod);
-    if (history != null) {
-      history.until = Collections.max(List.of(history.until, returnsAt.plus(LONGEST_PERIOD)));
+    Mark mark = markOf(pod);
+    if (history != null && mark != null) {
+      history.extendTo(returnsAt.plus(LONGEST_PERIOD));
+      mark.lackedSandbox = true;
     }
   }
 
@@ -154,7 +162,7 @@ public final class AdmissionFailures {
   public void admitted(PodInfo pod) {
     History history = historyOf(pod);
     Mark mark = markOf(pod);
-    if (history != null && mark != null && mark.retry.equals(pod.uid())) {
+    if (history != null && mark != null && !mark.lackedSandbox && mark.retry.equals(pod.uid())) {
       history.byNode.remove(pod.nodeName());
     }
   }

@@ -117,13 +117,17 @@ final class YieldingJobs {
     return byJob;
   }
 
-  /** Returns the pods that would start in free room. A gang that lacks its minimum passes with just that. */
+  /**
+   * Returns the pods that would start in free room. A gang that lacks its minimum passes with just that. But one with a topology passes
+   * whole, since it would otherwise choose a domain without room for its spare members.
+   */
   private List<PodInfo> startingPodsOf(Replacement replacement) {
     boolean wasClosed = index().setHold(replacement.entry.job, null); // the trial would meet the gate too
     IndexedGroup gang = index().withId(replacement.entry.job);
     List<PodInfo> starting = gang == null || gang.hasMinimum()
         ? placeOneByOne(replacement.pending)
-        : waiting.placeNow(replacement.pending.getFirst(), List.of()).orElse(List.of());
+        : waiting.placeNow(replacement.pending.getFirst(), List.of())
+            .map(core -> gang.root().hasTopology() ? replacement.pending : core).orElse(List.of());
     if (wasClosed) {
       close(replacement.entry);
     }
