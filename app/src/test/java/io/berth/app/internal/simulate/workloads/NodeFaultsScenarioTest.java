@@ -7,18 +7,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faulty nodes and containers in scripts. No run has {@code --until}, so each must end by itself. */
+/** Faulty nodes and containers in scripts. A run without {@code --until} must end by itself. */
 final class NodeFaultsScenarioTest {
   private static final String NODE = """
       {apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: 8, pods: 110, nvidia.com/gpu: 1}}}
       """;
   private static final String GPU = "containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 1}}}]";
+  private static final String NO_SANDBOX = "- {at: 0s, break: n1, fault: noSandbox}\n";
+  private static final String REFUSES = "- {at: 0s, break: n1, fault: refusesPods}\n";
   private static final String HOUR = "berth.io/simulated-run-time: 1h";
 
   @TempDir
@@ -34,8 +37,16 @@ final class NodeFaultsScenarioTest {
         .formatted(annotations, GPU);
   }
 
-  private Ran play(String steps) throws IOException {
-    return Ran.withStdin(NODE, "simulate", "-", "--timeline", "--script", Files.writeString(folder.resolve("s.yaml"), steps).toString());
+  private Ran play(String steps, String... options) throws IOException {
+    String script = Files.writeString(folder.resolve("s.yaml"), steps).toString();
+    return Ran.withStdin(NODE,
+        Stream.concat(Stream.of("simulate", "-", "--timeline", "--script", script), Stream.of(options)).toArray(String[]::new));
+  }
+
+  private List<String> warnings(String steps, String... options) throws IOException {
+    Ran ran = play(steps, options);
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return ran.err().lines().toList();
   }
 
   /** Returns the lines about the lives of pods, without their names. */
@@ -122,6 +133,55 @@ final class NodeFaultsScenarioTest {
     assertThat(lives(barePod(HOUR + ", berth.io/simulated-crash-after: 30m, berth.io/simulated-checkpoint-interval: 20m")))
         .containsExactly("31m crashes on n1", "31m1s starts on n1", "1h1m1s crashes on n1", "1h1m2s starts on n1",
             "1h21m2s ended: Succeeded");
+  }
+
+  @Test
+  void stuckPodsShareOneWarning() throws IOException {
+    assertThat(warnings(NO_SANDBOX + """
+        - {at: 1m, create: {apiVersion: apps/v1, kind: Deployment, metadata: {name: w}, spec: {replicas: 20,
+            selector: {matchLabels: {app: w}}, template: {metadata: {labels: {app: w}}, spec: {containers: [{name: main, image: app}]}}}}}
+        """)).singleElement().asString()
+        .startsWith("warning: the run ends with 20 stuck pods (PodSandboxNotReady): default/w-").endsWith(" more");
+  }
+
+  @Test
+  void theWarningSuggestsUntilIfAPodWaitsInARunWithoutIt() throws IOException {
+    String steps = NO_SANDBOX + barePod("") + job("Never", HOUR).replace("at: 1m", "at: 2m");
+    String warning = "warning: the run ends with 1 stuck pod (PodSandboxNotReady): default/p on n1";
+    assertThat(warnings(steps)).singleElement().asString().startsWith(warning).endsWith("let more time pass with --until");
+    assertThat(warnings(steps, "--until", "1h")).containsExactly(warning);
+  }
+
+  @Test
+  void theWarningHasThePresentCauseAndEndsWithIt() throws IOException {
+    String repair = "- {at: 1h, repair: n1}\n";
+    assertThat(warnings(NO_SANDBOX + barePod("berth.io/simulated-start-error: ImagePullBackOff") + repair))
+        .containsExactly("warning: the run ends with 1 stuck pod (ImagePullBackOff): default/p on n1");
+    assertThat(warnings(NO_SANDBOX + barePod("") + repair)).isEmpty();
+  }
+
+  @Test
+  void aCrashLoopGetsAWarningUnlessThePodFinishes() throws IOException {
+    String crashes = HOUR + ", berth.io/simulated-crash-after: 30m";
+    assertThat(warnings(barePod(crashes), "--until", "40m"))
+        .containsExactly("warning: the run ends with 1 crash-looping pod (annotation berth.io/simulated-crash-after): default/p on n1");
+    assertThat(warnings(barePod(crashes + ", berth.io/simulated-checkpoint-interval: 20m"))).isEmpty();
+  }
+
+  @Test
+  void aHangingPodGetsAWarningUntilTheRepair() throws IOException {
+    String steps = "- {at: 0s, break: n1, fault: neverEndsPods}\n" + barePod("") + "- {at: 2m, delete: pod/p, graceful: true}\n";
+    assertThat(warnings(steps)).containsExactly("warning: the run ends with 1 hanging pod (node fault neverEndsPods): default/p on n1");
+    assertThat(warnings(steps + "- {at: 1h, repair: n1}\n")).isEmpty();
+  }
+
+  @Test
+  void theWaitOfARefusedJobEndsWhenItFails() throws IOException {
+    String steps = REFUSES + job("Never", HOUR);
+    assertThat(play(steps, "--until", "80s").out()).contains("1 job, 1 still waiting; mean wait 20s");
+    assertThat(play(steps, "--until", "3h").out()).contains("1 job; mean wait 31s");
+    assertThat(play(steps.replace("backoffLimit: 2", "activeDeadlineSeconds: 20"), "--until", "3h").out()).contains("1 job; mean wait 20s");
+    assertThat(play(REFUSES + barePod(HOUR), "--until", "3h").out()).contains("1 job; mean wait 1s");
   }
 
   @ParameterizedTest

@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Timestamps;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.PodPhases;
+import io.berth.objects.internal.workloads.Jobs;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.internal.kubelet.Incident;
 import io.berth.whatif.internal.resize.ResizeSimulation;
@@ -15,7 +17,9 @@ import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.RefusedPods;
 import io.berth.whatif.internal.workload.RunTimes;
 import io.berth.whatif.internal.workload.Workloads;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +56,7 @@ final class JobLedger {
   private Predicate<Pod> followed = pod -> true;
   private Supplier<List<RefusedPods.Wait>> withoutPods = List::of;
   private Function<Pod, Optional<Instant>> lastCheckpoint = pod -> Optional.empty();
+  private Function<Pod, Optional<HasMetadata>> owner = pod -> Optional.empty();
   private boolean hasRunTimes;
 
   JobLedger(VirtualTime time, SimulatedGangs gangs, ResizeSimulation queues) {
@@ -64,6 +69,7 @@ final class JobLedger {
   void follow(ControlPlane plane) {
     withoutPods = plane.refusedPods()::withoutPods;
     lastCheckpoint = plane.checkpoints()::lastOf;
+    owner = pod -> Optional.ofNullable(Workloads.owner(pod, plane.cluster()));
     Consumer<Pod> added = pod -> {
       PodHistory.Replica replica = plane.history().replica(uid(pod));
       if (replica != null && PodStates.isActive(pod) && followed.test(pod)) {
@@ -195,7 +201,17 @@ final class JobLedger {
     withoutPods.get().stream().filter(wait -> followed.test(wait.draft())).forEach(this::formRefused);
     Instant now = time.now();
     present.values().forEach(attempt -> attempt.countUntil(now));
+    jobs.forEach(job -> job.endWaitIfFailed(this::failureOf));
     return jobs;
+  }
+
+  /** Only a Job pauses before it replaces a pod, so any other workload has given up with the end of its last pod. */
+  private Optional<Instant> failureOf(Pod pod, Instant lastEnd) {
+    if (!(owner.apply(pod).orElse(null) instanceof Job job)) {
+      return Optional.of(lastEnd);
+    }
+    return Jobs.condition(job, "FailureTarget", "Failed")
+        .map(failure -> Timestamps.parse(failure.getLastTransitionTime()).filter(lastEnd::isBefore).orElse(lastEnd));
   }
 
   /** A workload whose pods have all been refused waits as one job. */

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ final class JobRecord {
   private final Instant submitted;
   /** The time of the last eviction, until a pod starts again. The members that are evicted meanwhile belong to the same eviction. */
   private @Nullable Instant interrupted;
+  /** The time at which the job failed for good without having started. */
+  private @Nullable Instant failed;
   private final List<Duration> restartWaits = new ArrayList<>();
 
   /** One pod of a job. */
@@ -188,13 +191,30 @@ final class JobRecord {
     return start().isPresent();
   }
 
+  boolean isWaiting() {
+    return !hasStarted() && failed == null;
+  }
+
+  /**
+   * Ends the wait of a job that kubelets have refused, if it has no pod left and gets no other. Call it at the end of the run.
+   *
+   * @param failure returns when the workload of a pod failed, given the end of its last pod; empty if it will try again
+   */
+  void endWaitIfFailed(BiFunction<Pod, Instant, Optional<Instant>> failure) {
+    boolean wasRefused = attempts.stream().anyMatch(attempt -> attempt.rejected);
+    if (wasRefused && !hasStarted() && attempts.stream().allMatch(attempt -> attempt.ended != null)) {
+      failed = lastEnd().flatMap(end -> failure.apply(attempts.getLast().pod, end)).orElse(null);
+    }
+  }
+
   boolean isFinished() {
     return attempts.stream().filter(Attempt::hasSucceeded).count() == size;
   }
 
-  /** Returns the time from the submission to the first start, or else to {@code now}; empty if the job was found running. */
+  /** Returns the time from the submission to the first start, the failure or {@code now}; empty if the job was found running. */
   Optional<Duration> waitUntil(Instant now) {
-    return foundRunning ? Optional.empty() : Optional.of(Duration.between(submitted, start().orElse(now)));
+    return foundRunning ? Optional.empty()
+        : Optional.of(Duration.between(submitted, start().orElse(Objects.requireNonNullElse(failed, now))));
   }
 
   /** Returns the time from the submission to the last pod's success; empty if the job is unfinished or was found running. */
@@ -209,8 +229,11 @@ final class JobRecord {
 
   /** Returns the time of the last pod's success; empty if the job is unfinished. */
   Optional<Instant> end() {
-    return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.ended)).max(Comparator.naturalOrder())
-        .filter(last -> isFinished());
+    return lastEnd().filter(last -> isFinished());
+  }
+
+  private Optional<Instant> lastEnd() {
+    return attempts.stream().flatMap(attempt -> Stream.ofNullable(attempt.ended)).max(Comparator.naturalOrder());
   }
 
   int evictions() {

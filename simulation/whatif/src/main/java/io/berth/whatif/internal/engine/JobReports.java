@@ -93,7 +93,7 @@ final class JobReports implements SimulationFeature {
   private void count(JobRecord job, Duration wait) {
     Tally tally = tallies.computeIfAbsent(sizeOf(job.firstPods()), size -> new Tally());
     tally.jobs++;
-    tally.stillWaiting += job.hasStarted() ? 0 : 1;
+    tally.stillWaiting += job.isWaiting() ? 1 : 0;
     tally.total = tally.total.plus(wait);
     tally.longest = wait.compareTo(tally.longest) > 0 ? wait.truncatedTo(ChronoUnit.SECONDS) : tally.longest;
   }

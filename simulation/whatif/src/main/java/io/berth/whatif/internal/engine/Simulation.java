@@ -446,6 +446,7 @@ public final class Simulation {
     Caveats.warnOfOtherSchedulers(pendingForChanges(), world.schedulerNames(), problems);
     Caveats.warnOfLostPods(plane.nodes().lostBarePods(), problems);
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), problems);
+    FaultyPods.warn(plane, wishes.plan.until() == null && !outcome.pending().isEmpty(), problems);
     warnOfGaps(!plane.nodes().drains().isEmpty() || !world.preempted().isEmpty() || world.plans().isEnabled(), problems);
     return new Report(
         counts(wishes, outcome),

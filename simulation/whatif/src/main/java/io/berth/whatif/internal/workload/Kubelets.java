@@ -56,8 +56,8 @@ public final class Kubelets implements KubeletEnvironment {
   private final TimedEnds ends;
   private final Departures departures;
   private final Timers timers;
-  /** The UIDs of the deleted pods that a faulty node does not end. */
-  private final Set<String> hanging = new HashSet<>();
+  /** The latest incident of each pod other than a start, by UID. */
+  private final Map<String, Incident> lastFaults = new HashMap<>();
   private final List<IncidentListener> listeners = new ArrayList<>();
   /** The {@link Timers#nanoTime} of the latest refusal. */
   private OptionalLong lastRefusal = OptionalLong.empty();
@@ -169,6 +169,9 @@ public final class Kubelets implements KubeletEnvironment {
   @Override
   public void report(Pod pod, Incident incident, String cause) {
     listeners.forEach(listener -> listener.happened(pod, incident, cause));
+    if (incident != Incident.STARTED) {
+      lastFaults.put(pod.getMetadata().getUid(), incident);
+    }
     switch (incident) {
       case REFUSED -> {
         lastRefusal = OptionalLong.of(timers.nanoTime());
@@ -176,12 +179,18 @@ public final class Kubelets implements KubeletEnvironment {
       }
       case STUCK, CRASHED -> ends.interrupt(pod);
       case STARTED -> ends.resume(pod);
-      case HANGING -> hanging.add(pod.getMetadata().getUid());
+      case HANGING -> {
+      }
     }
   }
 
   public void onIncident(IncidentListener listener) {
     listeners.add(listener);
+  }
+
+  /** Returns the latest fault that has hit the pod, even if the pod has recovered since. */
+  public Optional<Incident> lastFault(Pod pod) {
+    return Optional.ofNullable(lastFaults.get(pod.getMetadata().getUid()));
   }
 
   /** Returns whether a fault keeps the pod from running. */
@@ -201,7 +210,7 @@ public final class Kubelets implements KubeletEnvironment {
 
   /** Returns whether the grace period of a pod is running whose UID does not match. */
   public boolean areStoppingExcept(Predicate<String> uids) {
-    return departures.isUnderWayExcept(uids.or(hanging::contains));
+    return departures.isUnderWayExcept(uids.or(uid -> lastFaults.get(uid) == Incident.HANGING));
   }
 
   TimedEnds ends() {
@@ -286,7 +295,7 @@ public final class Kubelets implements KubeletEnvironment {
     }
     ends.deleted(pod);
     departures.forget(pod);
-    hanging.remove(pod.getMetadata().getUid());
+    lastFaults.remove(pod.getMetadata().getUid());
     release(pod);
   }
 
