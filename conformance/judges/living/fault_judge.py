@@ -2,6 +2,7 @@
 
 Of Berth's own decisions, it takes on trust only which nodes are reserved and which victims belong to a plan.
 """
+import re
 from collections import Counter
 from itertools import combinations
 
@@ -12,6 +13,8 @@ from node_judge import NEVER, troubles
 # Seconds for which GPUs may do no work while a job waits for them. In these worlds, the manual allows 15 minutes, or 45 without a sandbox.
 PATIENCE, PATIENCE_WITHOUT_SANDBOX = 45 * MINUTE, 75 * MINUTE
 SETTLED = 3 * MINUTE  # after which no job is spared for having just started
+# This warning only repeats the faults that the world has asked for.
+SCRIPTED_FAULT = re.compile(r'the run ends with \d+ (stuck|crash-looping|hanging) pod')
 
 KEPT = 'kept GPU-hours'
 LOST_BY_EVICTIONS, LOST_BY_CRASHES = 'lost GPU-hours by evictions', 'lost GPU-hours by crashes'
@@ -91,7 +94,8 @@ def idle_gpus(run, period):
 def reported(run, errors):
     """The eviction back-off is the documented answer to victims that hang, so it is only a cost."""
     for kind, at, text in troubles(run, ''):
-        yield 'note-brakes' if kind == 'brakes' else kind, at, text
+        if not (kind == 'warning' and SCRIPTED_FAULT.match(text)):
+            yield 'note-brakes' if kind == 'brakes' else kind, at, text
     for line in errors[:1]:
         yield 'exception', 0, line
     for entry in [e for e in run.report['timeline'] if e['what'] == 'error'][:1]:
