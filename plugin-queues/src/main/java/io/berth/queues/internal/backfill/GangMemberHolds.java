@@ -32,6 +32,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -57,6 +58,8 @@ import org.slf4j.event.Level;
  * <p>A JobSet that restarts is whole only when as many pods run as before, whatever its minimum. For example, with {@code InOrder} its
  * leader alone is the minimum. A worker crashes, all pods are deleted, and the new leader starts. The room of the workers is still held.
  *
+ * <p>The room of a rejected member may move: see {@link RoomAfterRejection}.
+ *
  * <p>A standby follows the losses too. A new leader adds those of the {@link StoredState}, and the members that are still terminating.
  */
 final class GangMemberHolds {
@@ -69,6 +72,7 @@ final class GangMemberHolds {
   private final HeldRoom held;
   private final StoredState storedState;
   private final BackfillQueueView queues;
+  private final RoomAfterRejection otherRoom;
   private final Duration period;
   private final Predicate<PodInfo> isServed;
   private final WatchedJobs jobs;
@@ -79,6 +83,8 @@ final class GangMemberHolds {
   private final Map<String, Loss> losses = new LinkedHashMap<>();
   /** The IDs of the gangs whose holds had the rules of replicas at the last review. */
   private final Set<String> withReplicas = new HashSet<>();
+  /** The UIDs of the members that were lost since the last review. */
+  private final Set<String> newlyLost = new HashSet<>();
   private boolean leading;
 
   /**
@@ -90,12 +96,13 @@ final class GangMemberHolds {
       Predicate<PodInfo> olderEquals, long restarting) {}
 
   /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
-  GangMemberHolds(Handle handle, StoredState storedState, HeldRoom held, BackfillQueueView queues, Duration period,
-      Predicate<PodInfo> isServed) {
+  GangMemberHolds(Handle handle, StoredState storedState, HeldRoom held, BackfillQueueView queues, RoomAfterRejection otherRoom,
+      Duration period, Predicate<PodInfo> isServed) {
     this.handle = handle;
     this.held = held;
     this.storedState = storedState;
     this.queues = queues;
+    this.otherRoom = otherRoom;
     this.period = period;
     this.isServed = isServed;
     jobs = WatchedJobs.of(handle);
@@ -149,6 +156,7 @@ final class GangMemberHolds {
     held.devicesOf(List.of(pod))
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
     JobRoom entry = roomOf(gang, lost, devices);
+    newlyLost.add(pod.uid());
     Instant now = handle.timers().now();
     Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     hold(earlier == null
@@ -312,6 +320,8 @@ final class GangMemberHolds {
 
   private void review() {
     Instant now = handle.timers().now();
+    Set<String> fresh = Set.copyOf(newlyLost);
+    newlyLost.clear();
     for (String id : List.copyOf(losses.keySet())) {
       IndexedGroup gang = index().current(requireNonNull(losses.get(id)).gang);
       Loss loss = requireNonNull(losses.get(id)); // reading the gang may have shown a further loss
@@ -326,9 +336,31 @@ final class GangMemberHolds {
         end(loss, "the gang has kept room idle for too long");
       } else {
         retryIfReplicasAreGivenUp(loss);
+        leaveAvoidedNodes(gang, loss.lost.stream().filter(pod -> fresh.contains(pod.uid())).toList());
         alarm.ringBy(Collections.min(List.of(due, limit, now.plus(REVIEW_INTERVAL))));
       }
     }
+  }
+
+  /** Searches once for each member, since a search filters all nodes. A moved member goes last, as its devices do on the new node. */
+  private void leaveAvoidedNodes(IndexedGroup gang, List<PodInfo> fresh) {
+    List<RoomAfterRejection.Move> moves = otherRoom.find(fresh, _ -> List.of(gang));
+    Loss loss = losses.get(gang.id());
+    if (moves.isEmpty() || loss == null) {
+      return;
+    }
+    List<PodInfo> lost = new ArrayList<>(loss.lost);
+    Map<String, List<AllocationResult>> devices = new TreeMap<>(loss.entry.devices());
+    for (RoomAfterRejection.Move move : moves) {
+      List<AllocationResult> left = devicesOf(move.lost(), loss);
+      devices.computeIfPresent(move.lost().nodeName(), (_, all) -> all.stream().filter(each -> !left.contains(each)).toList());
+      devices.merge(move.moved().nodeName(), move.devices(), (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList());
+      lost.remove(move.lost());
+      lost.add(move.moved());
+    }
+    devices.entrySet().removeIf(each -> each.getValue().isEmpty() || lost.stream().noneMatch(pod -> pod.nodeName().equals(each.getKey())));
+    List<PodInfo> after = List.copyOf(lost);
+    hold(new Loss(loss.gang, after, roomOf(loss.gang, after, devices), loss.firstGone, loss.lastGone, loss.olderEquals, loss.restarting));
   }
 
   /** The hold then admits more pods, which no event shows. */

@@ -20,6 +20,7 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IdleAllowance;
+import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.HeldRoom;
@@ -35,9 +36,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * new one. The team's next job may not start meanwhile.
  *
  * <p>The members of a gang that still has survivors are left to {@link GangMemberHolds}, whose holds count in the same way. A job that
- * was evicted because it could not start keeps no place.
+ * was evicted because it could not start keeps no place. The room of a rejected pod may move: see {@link RoomAfterRejection}.
  */
 final class LostJobHolds {
   /** No event of a pod shows that a backoff has ended, or that an operator's PodGroup is deleted. */
@@ -66,6 +69,7 @@ final class LostJobHolds {
   private final BackfillQueueView view;
   private final SchedulerQueues queues;
   private final GangMemberHolds memberHolds;
+  private final RoomAfterRejection otherRoom;
   private final Duration period;
   private final WatchedJobs jobs;
   private final Lister<Node> nodes;
@@ -80,6 +84,8 @@ final class LostJobHolds {
     final List<PodInfo> lost = new ArrayList<>();
     /** By the UID of a lost pod. Its claims go with it, so they cannot show its charge. */
     final Map<String, List<AllocationResult>> devices = new TreeMap<>();
+    /** The UIDs of the lost pods for which a review has looked for other room. */
+    final Set<String> searched = new HashSet<>();
     final Instant began;
     /** The time from which the job's age counts. */
     final Instant since;
@@ -95,7 +101,7 @@ final class LostJobHolds {
   }
 
   LostJobHolds(Handle handle, StoredState storedState, PodAges ages, HeldRoom heldRoom, BackfillQueueView view, SchedulerQueues queues,
-      GangMemberHolds memberHolds, Duration period) {
+      GangMemberHolds memberHolds, RoomAfterRejection otherRoom, Duration period) {
     this.handle = handle;
     this.ages = ages;
     this.heldRoom = heldRoom;
@@ -103,6 +109,7 @@ final class LostJobHolds {
     this.view = view;
     this.queues = queues;
     this.memberHolds = memberHolds;
+    this.otherRoom = otherRoom;
     this.period = period;
     jobs = WatchedJobs.of(handle);
     nodes = handle.lister(ResourceKind.NODES);
@@ -158,9 +165,33 @@ final class LostJobHolds {
         hold(controller, loss, List.of());
       } else {
         long started = replacements.stream().filter(pod -> !pod.nodeName().isEmpty() || handle.room().reservationOf(pod) != null).count();
-        hold(controller, loss, loss.lost.subList((int) Math.min(started, loss.lost.size()), loss.lost.size()));
+        List<PodInfo> missing = loss.lost.subList((int) Math.min(started, loss.lost.size()), loss.lost.size());
+        hold(controller, loss, missing);
+        leaveAvoidedNodes(controller, loss, missing);
         alarm.ringBy(Collections.min(List.of(due, now.plus(awaitsClaims ? Duration.ofSeconds(1) : REVIEW_INTERVAL))));
       }
+    }
+  }
+
+  /**
+   * Searches once for each pod, since a search filters all nodes.
+   *
+   * @param missing a view of the lost pods, which shows the moves
+   */
+  private void leaveAvoidedNodes(String controller, Loss loss, List<PodInfo> missing) {
+    JobRoom hold = loss.hold;
+    if (hold == null || !loss.isOnNodes) {
+      return;
+    }
+    List<PodInfo> fresh = hold.view().awaited().stream().filter(pod -> !loss.searched.contains(pod.uid())).toList();
+    fresh.forEach(pod -> loss.searched.add(pod.uid()));
+    List<RoomAfterRejection.Move> moves = otherRoom.find(fresh, pod -> PodGroupIndex.of(handle).declaredFor(pod));
+    for (RoomAfterRejection.Move move : moves) {
+      Collections.replaceAll(loss.lost, move.lost(), move.moved());
+      loss.devices.put(move.lost().uid(), move.devices());
+    }
+    if (!moves.isEmpty()) {
+      hold(controller, loss, missing);
     }
   }
 

@@ -117,14 +117,15 @@ final class Turns implements HeldRoom.TurnGiver {
         new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
     waiting = new WaitingOrder(handle, services.queueRules, services.ages, services.refusals, queues, args.holdAfter(), withTurns);
     obstacles = new TurnObstacles(handle, services.deviceRules, services.ages, queues, args.holdAfter());
-    memberHolds = new GangMemberHolds(handle, services.storedState, services.held, queues, args.lostMemberHold(),
+    var otherRoom = new RoomAfterRejection(handle, services, queues);
+    memberHolds = new GangMemberHolds(handle, services.storedState, services.held, queues, otherRoom, args.lostMemberHold(),
         pod -> profiles.contains(pod.schedulerName()));
     replicaHolds =
         args.replicaHold().isZero() || !queues.hasQueues() ? null : new ReplicaHolds(handle, services, args.replicaHold(), memberHolds);
     if (!args.lostMemberHold().isZero()) {
       queues.ifSavingWork(
           (all, shares) -> shares.onLoss(new LostJobHolds(handle, services.storedState, services.ages, services.held, queues, all,
-              memberHolds, args.lostMemberHold())::lost));
+              memberHolds, otherRoom, args.lostMemberHold())::lost));
     }
     parts = new Turn.Parts(handle, services, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, services.held, queues));
     limitTurns = new LimitTurns(parts, waiting);

@@ -10,6 +10,7 @@ import io.berth.app.internal.simulate.GpuStory.Work;
 import io.berth.app.internal.simulate.GpuStory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,69 @@ final class RejectedPodsScenarioTest {
     assertThat(outcome.report().get("timeline"))
         .anyMatch(entry -> entry.get("what").asString().equals("roomHeld") && entry.get("seconds").asInt() < 1800);
     assertThat(outcome.nodes("train")).endsWith("n0", "n2");
+  }
+
+  /** One member of the job is rejected by n0. During its back-off, a younger job arrives that prefers the only spare node. */
+  private static GpuStory youngerJobArrives(boolean claims, int members) {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).queue("team", 64);
+    for (int i = 0; i <= members; i++) {
+      story.node(8, "");
+    }
+    return story.step("0s", BREAK).at("1m", job("train", "team", 8).gang(members).preferring("n0", "n1"))
+        .at("1m5s", job("younger", "team", 8).preferring("n" + members));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
+  void theHoldOfARejectedPodKeepsAHealthyNodeFromAYoungerJob(boolean claims, int members) throws IOException {
+    GpuOutcome outcome = play(youngerJobArrives(claims, members), "3m");
+
+    assertThat(outcome.nodes("train")).hasSize(members + 1).containsOnlyOnce("n0").endsWith("n" + members);
+    assertThat(outcome.nodes("younger")).containsOnly("n0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aMovedHoldOutlastsARestart(int members) throws IOException {
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofSeconds(64), youngerJobArrives(false, members), "68s", folder);
+
+    assertThat(outcome.nodes("younger")).containsExactly("n0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 1", "8, 0"})
+  void twoMovedHoldsShareANodeOnlyIfBothFit(int gpus, int bindingsOfYounger) throws IOException {
+    GpuStory story = new GpuStory().node(16, "").node(8, "").queue("team", 64).queue("other", 64).step("0s", BREAK)
+        .at("1m", job("first", "other", gpus).preferring("n0")).at("1m2s", job("second", "team", gpus).preferring("n0"))
+        .at("1m5s", job("younger", "team", 16));
+    GpuOutcome outcome = play(story, "68s");
+
+    assertThat(outcome.nodes("second")).containsExactly("n0");
+    assertThat(outcome.nodes("younger")).hasSize(bindingsOfYounger);
+  }
+
+  @Test
+  void aHoldDoesNotMoveToRoomThatIsHeldForAnotherQueue() throws IOException {
+    GpuStory story = nodes(2).queue("other", 8).at("0s", job("crashes", "other", 8).on("n1")).step("0s", BREAK)
+        .step("59s", "finish: pod/crashes-*, exitCode: 1").at("1m", job("train", "team", 8).preferring("n0"))
+        .at("1m5s", job("younger", "team", 8).on("n0"));
+    GpuOutcome outcome = play(story, "68s");
+
+    assertThat(outcome.nodes("train")).containsExactly("n0");
+    assertThat(outcome.nodes("younger")).isEmpty();
+  }
+
+  @Test
+  void theHoldOfARejectedMemberStaysInTheRackOfItsGang() throws IOException {
+    GpuStory story = new GpuStory().node(8, "rack: a").node(8, "rack: a").node(8, "rack: b").queue("team", 64)
+        .step("0s", BREAK + ", count: 1")
+        .at("1m",
+            job("train", "team", 8).gang(2).annotated("kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack"))
+        .at("1m5s", job("younger", "team", 8).preferring("n0"));
+    GpuOutcome outcome = play(story, "3m");
+
+    assertThat(outcome.nodes("train")).containsExactlyInAnyOrder("n0", "n0", "n1");
+    assertThat(outcome.nodes("younger")).containsExactly("n2");
   }
 
   /** The job is rejected by n0 while n1 is full. During its back-off, n0 fills with a pod that is the cheaper victim. */
