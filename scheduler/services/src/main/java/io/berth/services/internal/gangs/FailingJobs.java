@@ -218,7 +218,8 @@ final class FailingJobs {
     if (culprits.isEmpty() || !job.dependsOn(pod -> culprits.containsKey(pod.uid()))) {
       return null;
     }
-    boolean isInDoubt = !job.dependsOn(pod -> culprits.get(pod.uid()) instanceof Culprit culprit && !culprit.isDoubtful());
+    boolean isInDoubt =
+        !job.dependsOn(pod -> Optional.ofNullable(culprits.get(pod.uid())).filter(culprit -> !culprit.isDoubtful()).isPresent());
     return culprits.values().stream().filter(culprit -> culprit.isDoubtful() == isInDoubt).findFirst().orElse(null);
   }
 
