@@ -344,6 +344,11 @@ final class GangMemberHolds {
 
   /** Searches once for each member, since a search filters all nodes. A moved member goes last, as its devices do on the new node. */
   private void leaveAvoidedNodes(IndexedGroup gang, List<PodInfo> fresh) {
+    if (fresh.stream().anyMatch(otherRoom::mustWait)) {
+      fresh.forEach(pod -> newlyLost.add(pod.uid()));
+      alarm.ringBy(handle.timers().now().plus(RoomAfterRejection.READ_PAUSE));
+      return;
+    }
     List<RoomAfterRejection.Move> moves = otherRoom.find(fresh, _ -> List.of(gang));
     Loss loss = losses.get(gang.id());
     if (moves.isEmpty() || loss == null) {

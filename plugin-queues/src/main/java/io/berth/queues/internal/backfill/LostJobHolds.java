@@ -184,6 +184,10 @@ final class LostJobHolds {
       return;
     }
     List<PodInfo> fresh = hold.view().awaited().stream().filter(pod -> !loss.searched.contains(pod.uid())).toList();
+    if (fresh.stream().anyMatch(otherRoom::mustWait)) {
+      alarm.ringBy(handle.timers().now().plus(RoomAfterRejection.READ_PAUSE));
+      return;
+    }
     fresh.forEach(pod -> loss.searched.add(pod.uid()));
     List<RoomAfterRejection.Move> moves = otherRoom.find(fresh, pod -> PodGroupIndex.of(handle).declaredFor(pod));
     for (RoomAfterRejection.Move move : moves) {

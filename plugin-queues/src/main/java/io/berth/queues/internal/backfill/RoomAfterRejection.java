@@ -19,6 +19,7 @@ import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,11 +34,12 @@ import java.util.stream.Stream;
  * The search for other room to hold for a lost pod whose job avoids its node, as the {@link AdmissionFailures} have recorded. If the hold
  * stayed there, a younger job could take the healthy node during the back-off, and each replacement would be rejected again.
  *
- * <p>The search takes only free room that is held for no other pod, within the required topology of the pod's gang. A node that is only a
- * suspect counts too, since other pods have their cycles before the read has answered. If the suspicion was wrong, the hold stays in its
- * new room, which the pod fits as well.
+ * <p>The search takes only free room that is held for no other pod, within the required topology of the pod's gang.
  */
 final class RoomAfterRejection {
+  /** No event shows that the read of a vanished pod has answered. */
+  static final Duration READ_PAUSE = Duration.ofMillis(100);
+
   private final Handle handle;
   private final HeldRoom held;
   private final AdmissionFailures failures;
@@ -56,6 +58,11 @@ final class RoomAfterRejection {
     this.held = services.held;
     this.failures = services.admissionFailures;
     this.queues = queues;
+  }
+
+  /** Returns whether the search must wait, since the pod may have left its node for another reason than a rejection. */
+  boolean mustWait(PodInfo lost) {
+    return failures.awaitsRead(lost);
   }
 
   /** Returns the moves that are possible now for these lost pods of one job. A replica stays, since its service holds the same room. */

@@ -167,6 +167,12 @@ public final class AdmissionFailures {
     }
   }
 
+  /** Returns whether a read has yet to show if the pod's node has rejected a pod of its controller. */
+  public boolean awaitsRead(PodInfo pod) {
+    Mark mark = markOf(pod);
+    return mark != null && mark.isSuspect && !mark.hasFailed;
+  }
+
   /** Returns the nodes that any of a job's pods avoids. A resize avoids none, since it cannot leave its node. */
   public Set<String> avoidedBy(Collection<PodInfo> pods) {
     return Set.copyOf(oldestFirst(pods));
