@@ -20,6 +20,7 @@ import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,8 @@ final class ShortcutCoverageTest {
     assertThat(unreached).anyMatch(place -> place.contains("FreedRoomRule"));
 
     playWithReplicaHold();
+    growIntoAReplicasRoom();
+    assertThat(unreached).noneMatch(place -> place.contains("RoomTakers"));
     reclaimBesideATerminatingPod();
     waitTogetherAtALimit();
     assertThat(unreached).noneMatch(place -> place.contains("StartCheck"));
@@ -82,6 +85,28 @@ final class ShortcutCoverageTest {
     ShortcutCheck.observe(scheduler.room(), this::ran);
     cluster.createAll(List.of(Fixtures.pod("later").label("kai.scheduler/queue", "team").obj()));
     time.advance(Duration.ofSeconds(1));
+  }
+
+  /** Without that argument, no replica has room that a resize could take either. */
+  private void growIntoAReplicasRoom() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time);
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    cluster.create(new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("db").endMetadata()
+        .withNewSpec().withReplicas(1).endSpec().build());
+    cluster.createAll(List.of(Fixtures.node("n").cpu("4").obj(), KaiQueue.of("team", "").withQuota("cpu", 8000)));
+    Pod replica =
+        cluster.create(podOfTeam("db-0").ownerReference("apps/v1", "StatefulSet", "db").zeroTerminationGracePeriod().on("n").obj());
+    Pod cache = cluster.create(podOfTeam("cache").on("n").obj());
+    scheduler.start();
+    time.advance(Duration.ofSeconds(1));
+    cluster.delete(replica);
+    time.advance(Duration.ofSeconds(1));
+    cluster.update(cache.edit().withSpec(podOfTeam("cache").cpu("4").on("n").obj().getSpec()).build());
+    time.advance(Duration.ofSeconds(1));
+    cluster.create(podOfTeam("db-0").uid("replacement").ownerReference("apps/v1", "StatefulSet", "db").obj());
+    time.advance(Duration.ofSeconds(5));
   }
 
   /** In few histories does a pod with a spread constraint reclaim while a pod leaves another node. */
