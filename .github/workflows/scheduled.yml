@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, packaging, versions, features, faults, controllers,
-          quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, drivers, image]
+          scale, quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, drivers, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:

@@ -29,18 +29,18 @@ class Player(Jvm):
         self.config, self.scratch = self.example_file('gpu-cluster.yaml'), tempfile.TemporaryDirectory()
         folder = self.scratch.name
         subprocess.run([self.tools / 'javac', '-proc:none', '-cp', self.class_path, '-d', folder, *HERE.glob('*.java')], check=True)
-        self.java_arguments = ['-Xmn700m', '-Xms1500m', '-Xmx3g', f'-Dorg.slf4j.simpleLogger.logFile={folder}/log', *java_options,
+        self.java_arguments = ['-Xmn700m', '-Xms1500m', '-Xmx8g', f'-Dorg.slf4j.simpleLogger.logFile={folder}/log', *java_options,
                                '-cp', f'{self.class_path}:{folder}', 'Player']
 
     def __exit__(self, *_):
         self.close()
         self.scratch.cleanup()
 
-    def play(self, cluster, folder, patience):
-        """Returns the report, or None if the patience ran out, and the cost without that of reading the cluster and of the report."""
+    def play(self, cluster, folder, patience, with_report=True):
+        """Returns the report, or None if the run was stopped, and the cost without that of reading the cluster and of the report."""
         arguments = write(cluster, folder, self.config)
         (folder / 'command').write_text(shlex.join([str(self.command), *arguments]) + '\n')
-        end = self.ask([folder, patience, *arguments, '-o', 'json'])
+        end = self.ask([folder, patience, 'never' if with_report else cluster.until, *arguments, '-o', 'json'])
         if end != 'finished':
             self.close()
         rows = [[int(word) for word in line.split()] for line in (folder / 'seconds').read_text().splitlines()] if end else []
