@@ -39,11 +39,15 @@ import java.util.stream.Stream;
 final class RoomAfterRejection {
   /** No event shows that the read of a vanished pod has answered. */
   static final Duration READ_PAUSE = Duration.ofMillis(100);
+  /** A node with holds costs a placement for each of them. Trying all such nodes would cost the square of the rejected jobs. */
+  private static final int MOST_HELD_NODES = 8;
 
   private final Handle handle;
   private final HeldRoom held;
   private final AdmissionFailures failures;
   private final BackfillQueueView queues;
+  /** The node of the latest move. */
+  private String lastNode = "";
 
   /**
    * The new room of one lost pod.
@@ -78,7 +82,14 @@ final class RoomAfterRejection {
       List<Move> moves = new ArrayList<>();
       for (PodInfo pod : rejected) {
         List<String> keys = gangsOf.apply(pod).stream().flatMap(gang -> requiredKeysIn(gang.root())).distinct().toList();
-        place(trial, pod, candidatesFor(trial, pod, avoided, keys)).ifPresent(moves::add);
+        for (List<String> nodes : inOrderOfSearch(candidatesFor(trial, pod, avoided, keys))) {
+          Optional<Move> move = place(trial, pod, nodes);
+          if (move.isPresent()) {
+            moves.add(move.get());
+            lastNode = move.get().moved().nodeName();
+            break;
+          }
+        }
       }
       return List.copyOf(moves);
     });
@@ -96,6 +107,23 @@ final class RoomAfterRejection {
             .filter(node -> topologyKeys.stream().allMatch(key -> Objects.equals(node.labels().get(key), old.labels().get(key))))
             .sorted(Comparator.<NodeInfo>comparingInt(node -> -node.pods().size()).thenComparing(NodeInfo::name)).map(NodeInfo::name)
             .toList();
+  }
+
+  /** Returns the sets of nodes to filter in turn. The node of the latest move is first, so that many moves fill one node after another. */
+  private List<List<String>> inOrderOfSearch(List<String> candidates) {
+    List<String> latest = new ArrayList<>();
+    List<String> withoutHolds = new ArrayList<>();
+    List<String> withHolds = new ArrayList<>();
+    for (String node : candidates.reversed()) {
+      if (held.allOn(node, JobRoom.class).isEmpty()) {
+        withoutHolds.add(node);
+      } else if (node.equals(lastNode)) {
+        latest.add(node);
+      } else if (withHolds.size() < MOST_HELD_NODES) { // those with the fewest pods are the likeliest to have room left
+        withHolds.add(node);
+      }
+    }
+    return Stream.of(latest, withoutHolds.reversed(), withHolds).filter(nodes -> !nodes.isEmpty()).toList();
   }
 
   private Optional<Move> place(Trial trial, PodInfo lost, List<String> candidates) {
