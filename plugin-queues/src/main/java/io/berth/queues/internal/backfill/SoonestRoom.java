@@ -22,6 +22,8 @@ import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.victims.Avoidance;
+import io.berth.services.internal.victims.AvoidedNodes;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
@@ -48,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Put the pods that end in order: those with a known end by that time, and then the others node by node, beginning with the node
- *       that lacks least. A winner whose victims are still leaving counts as running on its node.
+ *       that lacks least. A winner whose victims are still leaving counts as running on its node. Among equal or unknown ends, the
+ *       {@link AvoidedNodes} come last.
  *   <li>If a bound of the job's queues is in the way, the job must await the first pods under it in any case. Their nodes are preferred
  *       even to idle ones, which other queues can use meanwhile.
  *   <li>Find the shortest beginning of that list without which the job fits. Each probe is a trial, so devices, volumes, affinities and
@@ -69,6 +72,7 @@ final class SoonestRoom {
   private final WaitingJob job;
   private final Snapshot snapshot;
   private final Instant now;
+  private final Avoidance avoided;
 
   private final List<PodInfo> departed;
   /** The UIDs of the members of the job's gang. */
@@ -108,6 +112,7 @@ final class SoonestRoom {
     this.job = job;
     this.snapshot = handle.planning().currentSnapshot();
     this.now = handle.timers().now();
+    this.avoided = services.avoidedNodes.of(job.core(), snapshot);
     PodGroupState gang = handle.podGroups().of(job.head());
     own = gang == null ? Set.of()
         : Stream.concat(gang.placed().stream(), gang.pending().stream()).map(PodInfo::uid).collect(Collectors.toSet());
@@ -212,7 +217,8 @@ final class SoonestRoom {
         }
       }
     }
-    endings.sort(Comparator.comparing(Ending::end).thenComparingDouble(Ending::lack)
+    endings.sort(Comparator.comparing(Ending::end).thenComparing(ending -> avoided.covers(ending.pod.nodeName()))
+        .thenComparingDouble(Ending::lack)
         .thenComparing(ending -> !heldBefore.contains(ending.pod.nodeName())).thenComparingLong(Ending::onNode)
         .thenComparing(ending -> ending.pod.nodeName())
         .thenComparing(ending -> requireNonNullElse(ending.pod.startTime(), Instant.MAX)).thenComparing(ending -> ending.pod.key()));
@@ -236,11 +242,12 @@ final class SoonestRoom {
   }
 
   /**
-   * Returns whether a room is free before another: by its known time, then by what its nodes lack, then by the pods to wait for. The pods
-   * that are awaited anyway delay neither, and the room that uses more of their nodes wins a tie.
+   * Returns whether a room is free before another: by its known time, then by its avoided nodes, then by what its nodes lack, then by the
+   * pods to wait for. The pods that are awaited anyway delay neither, and the room that uses more of their nodes wins a tie.
    */
   boolean isSooner(Room room, Room other) {
     Comparator<List<PodInfo>> byPods = Comparator.<List<PodInfo>, Instant>comparing(pods -> ends.ofAll(pods, now))
+        .thenComparingLong(pods -> nodesOf(pods).stream().filter(avoided::covers).count())
         .thenComparingDouble(this::lackOf).thenComparingInt(List::size);
     return Comparator.comparing((Room it) -> beyondBounds(it.vacating), byPods).thenComparingInt(it -> -nodesOf(it.vacating.stream()
         .filter(pod -> awaitedAnyway.containsKey(pod.uid())).toList()).size()).compare(room, other) < 0;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,19 @@ final class RejectedPodsScenarioTest {
     assertThat(outcome.report().get("timeline"))
         .anyMatch(entry -> entry.get("what").asString().equals("roomHeld") && entry.get("seconds").asInt() < 1800);
     assertThat(outcome.nodes("train")).containsExactly("n0", "n1");
+  }
+
+  /** Both nodes are in use until unknown times, and the rejecting one lacks less. */
+  @Test
+  void aTurnReservesAHealthyNodeRatherThanTheRejectingOne() throws IOException {
+    GpuStory story = nodes(2).withArg("Backfill", "lostMemberHold: 0s, holdAfter: 1m")
+        .at("0s", job("short", "team", 4).on("n1").runs("6m"), job("long", "team", 4).on("n1").runs("8m"))
+        .step("1m", BREAK + ", count: 1").at("2m", job("train", "team", 8)).at("2m3s", job("small", "team", 1).on("n0"))
+        .at("5m", job("younger", "team", 4).on("n1"));
+    GpuOutcome outcome = play(story, "10m");
+
+    assertThat(outcome.nodes("train")).containsExactly("n0", "n1");
+    assertThat(outcome.nodes("younger")).isEmpty();
   }
 
   @ParameterizedTest
@@ -177,6 +191,16 @@ final class RejectedPodsScenarioTest {
 
     assertThat(outcome.nodes("second")).containsExactly("n0");
     assertThat(outcome.nodes("younger")).hasSize(bindingsOfYounger);
+  }
+
+  @Test
+  void manyMovedHoldsFillOneNodeAfterAnother() throws IOException {
+    GpuStory story = new GpuStory().node(24, "").queue("team", 128).step("0s", BREAK);
+    IntStream.range(0, 4).forEach(_ -> story.node(8, ""));
+    IntStream.range(0, 12).forEach(i -> story.at("1m", job("small" + (char) ('a' + i), "team", 2).preferring("n0")));
+    story.step("1m5s", "cordon: n0").at("1m5s", job("younger", "team", 8).pods(2));
+
+    assertThat(play(story, "68s").nodes("younger")).containsExactly("n4");
   }
 
   @Test
