@@ -33,7 +33,7 @@ public final class StaleGangEviction implements Plugin, BuiltInPlugin {
   /**
    * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time for which a gang may stay below its minimum:
    * {@code 5m} by default, and for ever if it is negative. {@code startErrorPeriod} is the time after which a job that cannot start
-   * gives way, and for which its replacement lets waiting jobs pass: {@code 30m} by default, and never if it is negative.
+   * gives way, and for which its first replacement lets waiting jobs pass: {@code 30m} by default, and never if it is negative.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */

@@ -54,6 +54,10 @@ record ClockedJob(String id, @Nullable IndexedGroup gang, List<PodInfo> placed) 
     return gang == null ? WatchedJobs.jobOf(placed.getFirst()) : id;
   }
 
+  String name() {
+    return gang == null ? "pod " + id : "gang " + gang.root().name();
+  }
+
   List<String> uids() {
     return placed.stream().map(PodInfo::uid).toList();
   }

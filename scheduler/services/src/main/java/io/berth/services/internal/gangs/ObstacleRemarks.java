@@ -7,13 +7,13 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Adds a sentence to the message of each job that would start without the failing jobs, and not beside them. */
 final class ObstacleRemarks {
-  /** It names no job, which may be another team's. */
-  private static final String REMARK = "A job in its way cannot start.";
+  private static final String REMARK = "A job in its way cannot start";
   /** The pods that the trials of one review try to place. The last job may exceed that. */
   private static final int REVIEW_BUDGET = 300;
 
@@ -33,10 +33,11 @@ final class ObstacleRemarks {
   }
 
   /** Tries the next waiting jobs without the pods of all failing jobs. */
-  void review(List<PodInfo> failing, List<PodInfo> jobs, Instant now) {
+  void review(List<ClockedJob> failing, List<PodInfo> jobs, Instant now) {
     List<PodInfo> affected = failing.isEmpty() ? List.of() : jobs.stream().filter(refusals::isEnabledFor).toList();
     Set<String> keys = affected.stream().map(waiting::keyOf).collect(Collectors.toSet());
     List.copyOf(remarked.keySet()).stream().filter(key -> !keys.contains(key)).forEach(this::withdraw);
+    List<PodInfo> failingPods = podsOf(failing);
     int spent = 0;
     for (PodInfo job : rotation.next(affected, waiting::keyOf, now)) {
       if (spent >= REVIEW_BUDGET) {
@@ -46,13 +47,32 @@ final class ObstacleRemarks {
       List<PodInfo> pods = waiting.podsOf(job);
       rotation.tried(key, now);
       spent += 2 * pods.size();
-      if (waiting.place(job, failing, List.of()).isPresent() && waiting.place(job, List.of(), List.of()).isEmpty()) {
+      List<PodInfo> placed = waiting.place(job, failingPods, List.of()).orElse(List.of());
+      if (!placed.isEmpty() && waiting.place(job, List.of(), List.of()).isEmpty()) {
+        spent += pods.size();
+        String remark = REMARK + obstacleOf(job, placed, failing).map(name -> ": " + name).orElse("") + ".";
         remarked.put(key, pods);
-        pods.forEach(pod -> refusals.noteObstacle(pod, REMARK));
+        pods.forEach(pod -> refusals.noteObstacle(pod, remark));
       } else {
         withdraw(key);
       }
     }
+  }
+
+  /**
+   * Returns the name of a failing job on the nodes that the waiting job would get. There is none if these jobs are in other namespaces, or
+   * if the obstacle is on other nodes, as with a queue's limit.
+   */
+  private Optional<String> obstacleOf(PodInfo job, List<PodInfo> placed, List<ClockedJob> failing) {
+    Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    List<ClockedJob> near =
+        failing.stream().filter(each -> each.placed().stream().map(PodInfo::nodeName).anyMatch(nodes::contains)).toList();
+    return near.stream().filter(each -> each.placed().getFirst().namespace().equals(job.namespace())).findFirst()
+        .filter(_ -> near.size() == failing.size() || waiting.place(job, podsOf(near), List.of()).isPresent()).map(ClockedJob::name);
+  }
+
+  private static List<PodInfo> podsOf(List<ClockedJob> jobs) {
+    return jobs.stream().flatMap(job -> job.placed().stream()).toList();
   }
 
   private void withdraw(String key) {

@@ -49,7 +49,7 @@ final class RoomClaims {
    * A waiting job's pods with their nodes, and the stalled jobs that must go for them. There are none if it fits into the room that other
    * claims leave over.
    */
-  private record Claim(String key, String name, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
+  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
 
   RoomClaims(UnplacedJobs waiting) {
     this.waiting = waiting;
@@ -60,9 +60,9 @@ final class RoomClaims {
     return Set.copyOf(byStalledJob.keySet());
   }
 
-  /** Returns the name of the job that waits for the stalled job's room. */
-  Optional<String> claimantOf(String id) {
-    return Optional.ofNullable(byStalledJob.get(id)).map(Claim::name);
+  /** Returns a pod of the job that waits for the stalled job's room. */
+  Optional<PodInfo> claimantOf(String id) {
+    return Optional.ofNullable(byStalledJob.get(id)).map(Claim::job);
   }
 
   /** Drops the claims whose jobs have changed, and tries the next waiting jobs. */
@@ -169,7 +169,7 @@ final class RoomClaims {
       if (needed.size() > 1) {
         needed = onlyNeeded(needed);
       }
-      return new Claim(waiting.keyOf(job), waiting.nameOf(job), job, placed, needed);
+      return new Claim(waiting.keyOf(job), job, placed, needed);
     }
 
     /** Most jobs need none or one, so the length doubles from there before it is bisected. */

@@ -18,7 +18,6 @@ import io.berth.services.internal.room.RoomParts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A job is <em>stalled</em> once its {@linkplain FailingJobs clock} has counted the period. Each review reads the clocks, lets waiting
  * jobs {@linkplain RoomClaims claim} the room of stalled ones, and {@linkplain ObstacleRemarks explains their wait}. A job is evicted only
- * at a moment at which it shows its error. It then {@linkplain YieldingJobs yields} for one more period.
+ * at a moment at which it shows its error. It then {@linkplain YieldingJobs yields} for at least one more period.
  *
  * <p>For example, two gangs of two nodes have a wrong image, and a job waits for one node. One gang is evicted, and the other stays.
  */
@@ -122,7 +121,7 @@ final class StalledJobs {
     return claimantOf(gang.id()).isPresent() ? gang.strandedAsAWhole() : List.of();
   }
 
-  private Optional<String> claimantOf(String id) {
+  private Optional<PodInfo> claimantOf(String id) {
     return stalled.containsKey(id) ? claims.claimantOf(id).or(() -> idleClaims.claimantOf(id)) : Optional.empty();
   }
 
@@ -139,7 +138,10 @@ final class StalledJobs {
   private Optional<String> causeOf(String id) {
     return claimantOf(id).flatMap(claimant -> {
       ErrorClock clock = requireNonNull(stalled.get(id)).clock();
-      return clock.culprit().map(culprit -> describe(culprit, clock) + ", and " + claimant + " waits for the room");
+      return clock.culprit().map(culprit -> {
+        String name = waiting.nameOf(claimant, culprit.pod().namespace());
+        return describe(culprit, clock) + ", and " + name + " waits for the room";
+      });
     });
   }
 
@@ -178,12 +180,10 @@ final class StalledJobs {
 
   private void evicting(Failing victim) {
     Culprit culprit = victim.clock().culprit().orElseThrow();
-    Instant until = handle.timers().now().plus(periodOf(culprit)).truncatedTo(ChronoUnit.SECONDS);
+    Instant until = yielding.begin(victim.job().lineage(), victim.clock(), culprit.error().reason(), periodOf(culprit));
     victim.job().placed().forEach(pod -> evictedPods.put(pod.uid(), true));
     victim.job().placed().stream().filter(pod -> StartError.of(pod.pod()).filter(StartError::lacksSandbox).isPresent())
         .forEach(pod -> admissionFailures.lackedSandbox(pod, until));
-    yielding.begin(new YieldingJobs.Yield(victim.job().lineage(), victim.clock().templates.stream().sorted().toList(),
-        culprit.error().reason(), until));
   }
 
   private Duration periodOf(Culprit culprit) {
@@ -229,7 +229,7 @@ final class StalledJobs {
         .collect(Collectors.partitioningBy(job -> !evictions.gracePeriodOf(job.placed().getFirst()).isNegative()));
     claims.review(requireNonNull(byEvictable.get(true)), claimants, now);
     idleClaims.review(requireNonNull(byEvictable.get(false)).stream().filter(job -> job.gang() != null).toList(), claimants, now);
-    remarks.review(noticed.stream().flatMap(each -> each.job().placed().stream()).toList(), claimants, now);
+    remarks.review(noticed.stream().map(Failing::job).toList(), claimants, now);
 
     noteClaims(all, now);
     affected.addAll(claims.claimed());

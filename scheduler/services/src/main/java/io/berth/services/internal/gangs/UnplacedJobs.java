@@ -12,6 +12,7 @@ import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,11 @@ final class UnplacedJobs {
     return GangLookup.gangOf(handle.podGroups(), job) instanceof IndexedGroup gang ? gang.id() : job.uid();
   }
 
-  String nameOf(PodInfo job) {
+  /** Returns the job's name for a message in this namespace. */
+  String nameOf(PodInfo job, String namespace) {
+    if (!job.namespace().equals(namespace)) {
+      return "a job in another namespace";
+    }
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
     return gang == null ? "pod " + job.key() : "gang " + gang.root().name();
   }
@@ -68,6 +73,13 @@ final class UnplacedJobs {
   /** Returns the job's pods with their nodes if it would start in the room that is free after these pods have started. */
   Optional<List<PodInfo>> placeNow(PodInfo job, List<PodInfo> started) {
     return placeIn(job, TrialView.REAL, started);
+  }
+
+  /** Returns as many of a gang's pending members as would start in free room, with their nodes. */
+  List<PodInfo> placeMostNow(IndexedGroup gang) {
+    List<PodInfo> pending = gang.pending();
+    return LoopFailures.forJob("the search for a start", pending.getFirst(), () -> TrialView.REAL.assuming(Assumption.NO_PAUSES)
+        .trial(handle, trial -> gang.searchRanked(trial, pending, _ -> Comparator.naturalOrder()).placed()), List::of);
   }
 
   /**

@@ -3,11 +3,13 @@ package io.berth.services.internal.gangs;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.BoundedMaps;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.RoomParts;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,9 +21,14 @@ import java.util.function.BooleanSupplier;
  * The jobs that were evicted because they could not start. Their replacements will probably fail too, so for one period they let waiting
  * jobs pass, unless they have a new template. They are held before the scheduling queue, where they evict nothing and get no turn. That
  * gate opens only while a replacement fits into free room that no other job can use.
+ *
+ * <p>After that pause, a job may evict the one that it let in. So the pause doubles each time that the same job fails again on its return.
  */
 final class YieldingJobs {
   private static final Duration LONGEST_STORED = Duration.ofDays(1);
+  /** A job whose missing Secret has been created looks the same as before, and must not wait for days. */
+  private static final int MOST_PERIODS = 8;
+  private static final int REMEMBERED_PAUSES = 10_000;
   /** Each pod that starts by itself costs a trial. */
   private static final int MOST_PODS_PER_REVIEW = 16;
 
@@ -32,6 +39,8 @@ final class YieldingJobs {
   private final Rotation rotation = new Rotation(Duration.ZERO);
   /** By the {@linkplain ClockedJob#lineageOf lineage}. */
   private final Map<String, Yield> yields = new TreeMap<>();
+  /** By the lineage. They are not stored. */
+  private final Map<String, Pause> lastPauses = BoundedMaps.keepingLast(REMEMBERED_PAUSES);
 
   /**
    * A job's lineage, the kubelet's reason, and the end of the period. Also its form in the stored state.
@@ -39,6 +48,9 @@ final class YieldingJobs {
    * @param templates those of the evicted pods; empty if they are unknown
    */
   record Yield(String job, List<Integer> templates, String reason, Instant until) {}
+
+  /** The latest pause of a job with these templates. A new error before {@code forgottenAt} shows that the job was not corrected. */
+  private record Pause(List<Integer> templates, int periods, Instant began, Instant forgottenAt) {}
 
   /** An entry of the part {@code yieldingGangs}, which older versions write. */
   record StoredGang(String gang, String reason, Instant until) {}
@@ -62,7 +74,24 @@ final class YieldingJobs {
     onRestored.run();
   }
 
-  void begin(Yield entry) {
+  /** Begins the pause of a job that is about to be evicted, and returns its end. */
+  Instant begin(String job, ErrorClock clock, String reason, Duration period) {
+    List<Integer> templates = clock.templates.stream().sorted().toList();
+    Pause last = lastPauses.remove(job);
+    int periods = 1;
+    if (last != null && last.templates.containsAll(templates) && clock.started.isBefore(last.forgottenAt)) {
+      boolean hasReturned = clock.started.isAfter(last.began); // a Job's other pods fail beside the evicted one
+      periods = hasReturned ? Math.min(2 * last.periods, MOST_PERIODS) : last.periods;
+    }
+    Instant now = handle.timers().now();
+    Duration length = period.multipliedBy(periods);
+    Instant until = now.plus(length).truncatedTo(ChronoUnit.SECONDS);
+    lastPauses.put(job, new Pause(templates, periods, now, until.plus(length)));
+    begin(new Yield(job, templates, reason, until));
+    return until;
+  }
+
+  private void begin(Yield entry) {
     yields.put(entry.job, entry);
     close(entry);
     storedState.changed();
@@ -118,8 +147,8 @@ final class YieldingJobs {
   }
 
   /**
-   * Returns the pods that would start in free room. A gang that lacks its minimum passes with just that. But one with a topology passes
-   * whole, since it would otherwise choose a domain without room for its spare members.
+   * Returns the pods that would start in free room. A gang that lacks its minimum passes with just that. But one with a topology also
+   * brings the spare members that fit, since it would otherwise choose a domain without room for them.
    */
   private List<PodInfo> startingPodsOf(Replacement replacement) {
     boolean wasClosed = index().setHold(replacement.entry.job, null); // the trial would meet the gate too
@@ -127,7 +156,7 @@ final class YieldingJobs {
     List<PodInfo> starting = gang == null || gang.hasMinimum()
         ? placeOneByOne(replacement.pending)
         : waiting.placeNow(replacement.pending.getFirst(), List.of())
-            .map(core -> gang.root().hasTopology() ? replacement.pending : core).orElse(List.of());
+            .map(core -> gang.root().hasTopology() ? waiting.placeMostNow(gang) : core).orElse(List.of());
     if (wasClosed) {
       close(replacement.entry);
     }
