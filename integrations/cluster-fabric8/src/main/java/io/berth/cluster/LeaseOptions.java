@@ -3,7 +3,6 @@ package io.berth.cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * The Lease and the times of a {@link LeaderElection}. The defaults are those of kube-scheduler. Immutable.
@@ -55,13 +54,13 @@ public final class LeaseOptions {
     this.retryPeriod = retryPeriod;
   }
 
-  /** Returns the default options for a Lease. The identity is the host's name with a random suffix. */
+  /** Returns the default options for a Lease. The identity is the host's name. Several elections may share the options. */
   public static LeaseOptions of(String namespace, String name) {
-    String identity = Fabric8Cluster.hostName() + "_" + UUID.randomUUID();
+    String identity = Fabric8Cluster.hostName();
     return new LeaseOptions(namespace, name, identity, DEFAULT_LEASE_DURATION, DEFAULT_RENEW_DEADLINE, DEFAULT_RETRY_PERIOD);
   }
 
-  /** Returns a copy with another name for this process. No two processes may have the same, not even one after the other. */
+  /** Returns a copy with another name for this process. It need not be unique, since each election appends a random suffix. */
   public LeaseOptions withIdentity(String value) {
     return new LeaseOptions(namespace, name, value, leaseDuration, renewDeadline, retryPeriod);
   }
@@ -85,7 +84,7 @@ public final class LeaseOptions {
     return name;
   }
 
-  /** Returns the name under which this process holds the Lease. */
+  /** Returns the name of this process, with which {@link LeaderElection#identity()} begins. */
   public String identity() {
     return identity;
   }

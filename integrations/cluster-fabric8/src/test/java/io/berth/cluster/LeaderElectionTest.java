@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -290,5 +291,21 @@ final class LeaderElectionTest {
 
     assertThatThrownBy(() -> options.withTimes(Duration.ofMillis(10_900), Duration.ofSeconds(10), Duration.ofSeconds(9)))
         .hasMessageContainingAll("must be longer than renewDeadline", "longer than 1.2 times retryPeriod");
+  }
+
+  @Test
+  void twoElectionsWithTheSameOptionsDoNotBothLead() throws InterruptedException {
+    var shared = LeaseOptions.of("team", "berth").withIdentity("shop").withTimes(Duration.ofHours(1), Duration.ofMinutes(30), RETRY);
+    List<LeaderElection> elections = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      var delays = new ManualDelays();
+      var election = LeaderElection.of(new Fabric8Cluster(server.client(), Clock.systemUTC(), Runnable::run, "shop", delays), shared);
+      election.start();
+      delays.awaitRunning(RETRY);
+      elections.add(election);
+    }
+
+    assertThat(elections).map(LeaderElection::isLeader).containsExactly(true, false);
+    assertThat(elections).map(LeaderElection::identity).allMatch(identity -> identity.startsWith("shop_"));
   }
 }

@@ -78,7 +78,7 @@ public final class Leadership {
     if (!delayCache) {
       scheduler.startStandby();
     }
-    LOG.info("standing by for the Lease {} as {}", lease, lease.identity());
+    LOG.info("standing by for the Lease {} as {}", lease, election.identity());
     election.lost().thenAccept(cause -> onFailure.accept(new IllegalStateException("no longer the leader: " + cause)));
     election.elected().whenComplete((nothing, failure) -> {
       if (failure == null) {
