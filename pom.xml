@@ -298,6 +298,9 @@
             <systemPropertyVariables>
               <!-- Tests make faults happen, and what is logged of them is no news. -->
               <org.slf4j.simpleLogger.log.io.berth>off</org.slf4j.simpleLogger.log.io.berth>
+              <org.slf4j.simpleLogger.log.io.fabric8>off</org.slf4j.simpleLogger.log.io.fabric8>
+              <org.slf4j.simpleLogger.log.io.vertx>off</org.slf4j.simpleLogger.log.io.vertx>
+              <org.slf4j.simpleLogger.log.io.netty>off</org.slf4j.simpleLogger.log.io.netty>
               <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <berth.internal.checkShortcuts>${berth.checkShortcuts}</berth.internal.checkShortcuts>
             </systemPropertyVariables>

@@ -29,7 +29,8 @@ class Player(Jvm):
         self.config, self.scratch = self.example_file('gpu-cluster.yaml'), tempfile.TemporaryDirectory()
         folder = self.scratch.name
         subprocess.run([self.tools / 'javac', '-proc:none', '-cp', self.class_path, '-d', folder, *HERE.glob('*.java')], check=True)
-        self.java_arguments = ['-Xmn700m', '-Xms1500m', '-Xmx8g', f'-Dorg.slf4j.simpleLogger.logFile={folder}/log', *java_options,
+        self.java_arguments = ['-Xmn700m', '-Xms1500m', '-Xmx8g', f'-Dorg.slf4j.simpleLogger.logFile={folder}/log',
+                               '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *java_options,
                                '-cp', f'{self.class_path}:{folder}', 'Player']
 
     def __exit__(self, *_):

@@ -4,12 +4,11 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.BerthCommand;
 import io.berth.app.internal.Console;
 import io.berth.app.internal.StreamWriter;
+import io.berth.app.internal.server.LogDefaults;
 import io.berth.framework.internal.LibraryVersions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -52,14 +51,12 @@ public final class Berth {
     return new Berth(Objects.requireNonNull(plugins, "plugins"));
   }
 
-  /** Runs a command line on the standard streams and ends the process with its exit status. */
+  /** Runs a command line on the standard streams, with the command's log settings, and ends the process with its exit status. */
   @SuppressWarnings("IncorrectMainMethod") // called by a program's main method, and named after it
   public void main(String... args) {
     boolean terminal = Boolean.getBoolean("berth.terminal");
     System.setErr(new EscapingLog(System.err));
-    if (args.length > 0 && List.of("simulate", "plan", "queues", "resize").contains(args[0])) {
-      logAsWarnings();
-    }
+    LogDefaults.apply(args.length == 0 ? "" : args[0]);
     var console = new Console(System.in, writer(FileDescriptor.out), writer(FileDescriptor.err), terminal, System::nanoTime);
     System.exit(BerthCommand.execute(console, plugins, args));
   }
@@ -67,12 +64,6 @@ public final class Berth {
   /** Runs a command line and returns its exit status: 0 if done, 2 for an invalid command line or input, 1 for other failures. */
   public int execute(PrintWriter out, PrintWriter err, String... args) {
     return BerthCommand.execute(new Console(System.in, out, err, false, System::nanoTime), plugins, args);
-  }
-
-  /** Beside a report, what the scheduler logs should read as the command's own warnings do. Virtual time makes a time stamp useless. */
-  private static void logAsWarnings() {
-    Map.of("showDateTime", "false", "showShortLogName", "false", "showLogName", "false", "warnLevelString", "warning:")
-        .forEach((name, value) -> System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));
   }
 
   private static PrintWriter writer(FileDescriptor to) {

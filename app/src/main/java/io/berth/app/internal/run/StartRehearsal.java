@@ -8,6 +8,7 @@ import io.berth.app.Berth;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.run.RunCommand.Endpoint;
+import io.berth.app.internal.server.LogDefaults;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
 import io.berth.manifests.Problems;
@@ -60,6 +61,7 @@ final class StartRehearsal {
 
   /** Takes the file {@code gpu-cluster.yaml} and a folder for temporary files. Exits with 0 if the scheduler has done its work. */
   public static void main(String[] args) throws IOException, UnusableException {
+    LogDefaults.apply("run");
     System.exit(rehearse(Path.of(args[0]), Path.of(args[1])) ? 0 : 1);
   }
 

@@ -19,12 +19,9 @@ import picocli.CommandLine.ParameterException;
 
 /** The options of a server's log. They set the system properties of slf4j-simple, which users can also set directly. */
 public final class LogOptions {
-  private static final String PREFIX = "org.slf4j.simpleLogger.";
+  private static final String PREFIX = LogDefaults.PREFIX;
   private static final String BERTH = "io.berth";
   private static final Pattern LEVEL = Pattern.compile("(?:([\\w.$]+)=)?((?i)trace|debug|info|warn|error|off)");
-
-  /** Off in simulations, which have these warnings in their reports. */
-  private static final String REPORTED = "io.berth.services.internal.base.GroupWarnings";
 
   /** A name, because the class cannot be loaded in a program that has replaced slf4j-simple. */
   private static final String JSON_PROVIDER = "io.berth.app.internal.server.JsonLogProvider";
@@ -72,14 +69,7 @@ public final class LogOptions {
       }
       system.setProperty(PREFIX + "log." + (level.group(1) == null ? BERTH : level.group(1)), level.group(2).toLowerCase(Locale.ROOT));
     }
-    var chosen = new Properties();
-    chosen.putAll(file);
-    chosen.remove(PREFIX + "defaultLogLevel", "warn"); // as in Berth's own file
-    chosen.putAll(system);
-    String level = chosen.getProperty(PREFIX + "log." + BERTH, chosen.getProperty(PREFIX + "defaultLogLevel", "info"));
-    system.putIfAbsent(PREFIX + "log." + BERTH, level);
-    system.putIfAbsent(PREFIX + "log." + REPORTED, level);
-    system.putIfAbsent(PREFIX + "dateTimeFormat", chosen.getProperty(PREFIX + "dateTimeFormat", MessageWriter.TIME_PATTERN));
+    system.putIfAbsent(PREFIX + "dateTimeFormat", file.getProperty(PREFIX + "dateTimeFormat", MessageWriter.TIME_PATTERN));
   }
 
   private static Properties fileSettings() {

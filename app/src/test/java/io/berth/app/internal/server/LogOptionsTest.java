@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -25,13 +24,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 final class LogOptionsTest {
   private static final String BERTH = "org.slf4j.simpleLogger.log.io.berth";
+  private static final String FABRIC8 = "org.slf4j.simpleLogger.log.io.fabric8";
   private static final String DEFAULT = "org.slf4j.simpleLogger.defaultLogLevel";
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678Z");
 
   @Test
   void optionsOverrideSystemPropertiesWhichOverrideTheDefault() {
-    assertThat(configure(Map.of(), Map.of(DEFAULT, "warn"))).containsEntry(BERTH, "info");
-    assertThat(configure(Map.of(), Map.of(DEFAULT, "debug"))).containsEntry(BERTH, "debug");
+    assertThat(configure(Map.of(), Map.of())).containsEntry(BERTH, "info");
     assertThat(configure(Map.of(DEFAULT, "warn"), Map.of())).containsEntry(BERTH, "warn");
     assertThat(configure(Map.of(BERTH, "off"), Map.of())).containsEntry(BERTH, "off");
     assertThat(configure(Map.of(BERTH, "off"), Map.of(), "--log-level", "ERROR,io.berth.opsche=debug"))
@@ -39,13 +38,24 @@ final class LogOptionsTest {
   }
 
   @Test
-  void aServerLogsTheWarningsThatSimulationsLeaveToTheirReports() throws IOException {
-    var shipped = new Properties();
-    try (InputStream in = LogOptions.class.getResourceAsStream("/simplelogger.properties")) {
-      shipped.load(in);
-    }
-    assertThat(shipped.stringPropertyNames()).filteredOn(key -> key.startsWith(BERTH)).isNotEmpty()
-        .allSatisfy(key -> assertThat(configure(Map.of(), Map.of())).containsEntry(key, "info"));
+  void aProgramsOwnFileKeepsItsLevels() {
+    assertThat(configure(Map.of(), Map.of(DEFAULT, "debug"))).doesNotContainKeys(DEFAULT, BERTH, FABRIC8);
+  }
+
+  @Test
+  void theLibraryHasNoSettingsThatApplyToItsApplication() {
+    assertThat(LogOptions.class.getResource("/simplelogger.properties")).isNull();
+  }
+
+  @Test
+  void aServerLogsTheWarningsThatSimulationsLeaveToTheirReports() {
+    var simulation = new Properties();
+
+    LogDefaults.apply("simulate", simulation, false);
+
+    assertThat(simulation).containsEntry(LogDefaults.REPORTED_WARNINGS, "off").containsEntry(BERTH, "warn");
+    assertThat(configure(Map.of(), Map.of())).doesNotContainKey(LogDefaults.REPORTED_WARNINGS)
+        .containsEntry(DEFAULT, "warn").containsEntry(FABRIC8, "off");
   }
 
   @Test
@@ -95,6 +105,7 @@ final class LogOptionsTest {
     var command = new CommandLine(options);
     command.parseArgs(args);
     Properties result = properties(system);
+    LogDefaults.apply("run", result, !file.isEmpty());
     options.configure(command.getCommandSpec(), result, properties(file));
     return result;
   }
