@@ -204,6 +204,8 @@ final class TwinStory {
           Refusal.of(RefusalKind.INVALID_QUEUE, "", WaitText.of("A reason that changes between two cycles."))));
       pass(60);
       inTask(() -> handle.podGroups().changed("a source that does not exist", "")); // reaches pluginThrew
+      cluster.remove(cluster.pod("odd-refused"));
+      pass(1);
     }
     scheduler.close();
     time.advance(Duration.ZERO);

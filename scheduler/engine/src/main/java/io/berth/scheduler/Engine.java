@@ -133,7 +133,8 @@ final class Engine {
     parts.view().connect(queue, services.shareRules.get().wakeUpRule().orElse(null));
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
-    PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
+    PodReactions reactions =
+        new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter, parts.observer());
     DeferredResizes resizes = new DeferredResizes(queue, changes, profilesThatEvaluateResizes(), new Interruption(), meter);
     parts.nominator().onLoss(new NominationChanges(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
     kindHandlers = new KindHandlers(queue, meter, services.unreleased);

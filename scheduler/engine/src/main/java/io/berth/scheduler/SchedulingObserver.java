@@ -46,6 +46,15 @@ public interface SchedulingObserver {
   default void reasonChanged(PodInfo pod, String message) {}
 
   /**
+   * Called when the watch shows that a waiting pod has a node, whichever client has bound it. This or {@link #deleted} is the last call for
+   * a pod, so a trace can end its span here. Pods that still wait when the scheduler closes get neither.
+   */
+  default void bound(PodInfo pod) {}
+
+  /** Called when a waiting pod is deleted, has ended, or is replaced by another of its name. Not called for a pod that was bound. */
+  default void deleted(PodInfo pod) {}
+
+  /**
    * Called when a plugin, or a task that it has posted, throws an exception, fails a stage with one, or answers {@code null}. The
    * scheduler goes on. A status that a plugin returns is no exception, even if it is an error.
    *

@@ -4,6 +4,7 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.model.PodInfo;
+import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
@@ -29,6 +30,7 @@ public final class PodReactions {
   private final Set<String> schedulerNames;
   private final Interruption interruption;
   private final EventMeter meter;
+  private final SchedulingObserver observer;
   private @Nullable List<PodInfo> losers;
 
   /** Stops what is under way for a pod that is going. */
@@ -55,13 +57,15 @@ public final class PodReactions {
       PodChanges changes,
       Set<String> schedulerNames,
       Interruption interruption,
-      EventMeter meter) {
+      EventMeter meter,
+      SchedulingObserver observer) {
     this.cache = cache;
     this.queue = queue;
     this.changes = changes;
     this.schedulerNames = Set.copyOf(schedulerNames);
     this.interruption = interruption;
     this.meter = meter;
+    this.observer = observer;
   }
 
   private boolean responsibleFor(PodInfo pod) {
@@ -85,6 +89,7 @@ public final class PodReactions {
       addAssigned(newPod);
       if (responsibleFor(oldPod)) {
         removeFromQueue(oldPod, true);
+        observer.bound(newPod);
       }
     } else if (responsibleFor(oldPod)) {
       updateWaiting(oldPod, newPod);
@@ -104,6 +109,9 @@ public final class PodReactions {
       deleteAssigned(pod);
     } else if (responsibleFor(pod)) {
       removeFromQueue(pod, false);
+    }
+    if (pod.nodeName().isEmpty() && responsibleFor(pod)) {
+      observer.deleted(pod);
     }
   }
 

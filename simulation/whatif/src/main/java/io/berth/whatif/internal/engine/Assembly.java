@@ -134,6 +134,16 @@ public final class Assembly implements AutoCloseable {
     }
 
     @Override
+    public void bound(PodInfo pod) {
+      features.forEach(feature -> feature.bound(pod));
+    }
+
+    @Override
+    public void deleted(PodInfo pod) {
+      features.forEach(feature -> feature.deleted(pod));
+    }
+
+    @Override
     public void pluginThrew(String plugin, Throwable exception) {
       features.forEach(feature -> feature.pluginThrew(plugin, exception));
     }
