@@ -25,6 +25,7 @@ public final class FakeCache {
   private final List<SnapshotListener> listeners = new ArrayList<>();
   private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
   private Consumer<Node> nodeListener = node -> {};
+  private Consumer<Node> removalListener = node -> {};
   private View view = new View(List.of(), 0);
 
   private record View(List<NodeInfo> nodes, long version) implements Snapshot {
@@ -90,6 +91,7 @@ public final class FakeCache {
     NodeInfo removed = nodes.remove(name);
     if (removed != null) {
       removed.pods().forEach(this::podChanged);
+      removalListener.accept(removed.node());
     }
     return this;
   }
@@ -145,9 +147,10 @@ public final class FakeCache {
     nodes.values().forEach(node -> node.pods().forEach(listener));
   }
 
-  /** Calls the listener with each node now, and later with each node that is put; replaces the earlier listener. */
-  void onNodeChange(Consumer<Node> listener) {
+  /** Calls the listener with each node now, and later with each node that is put; replaces the earlier listeners. */
+  void onNodeChange(Consumer<Node> listener, Consumer<Node> onRemoval) {
     nodeListener = listener;
+    removalListener = onRemoval;
     nodes.values().forEach(node -> listener.accept(node.node()));
   }
 

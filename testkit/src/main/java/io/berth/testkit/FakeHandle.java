@@ -41,6 +41,7 @@ import io.berth.framework.usage.UsageBooks;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.PeriodicTask;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +105,11 @@ public final class FakeHandle implements Handle {
   /** A handle to these nodes and pods. */
   public FakeHandle(FakeCache cache) {
     this.cache = cache;
-    cache.onNodeChange(checks.borrowed::lend);
+    FakeInformer<Node> nodes = objects(ResourceKind.NODES);
+    cache.onNodeChange(node -> {
+      checks.borrowed.lend(node);
+      nodes.mirror(node);
+    }, nodes::mirrorRemoval);
     cache.onPodChange(pod -> checks.borrowed.lend(pod.pod()));
     time.aroundSteps(checks.thread::claim, checks::verify);
     time.onException(checks::pluginThrew);
@@ -260,7 +265,7 @@ public final class FakeHandle implements Handle {
     return this;
   }
 
-  /** The nodes and pods. */
+  /** The nodes and pods. The lister of nodes shows these nodes too, except those that the test has changed through {@link #objects}. */
   public FakeCache cache() {
     return cache;
   }

@@ -2,6 +2,7 @@ package io.berth.framework.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A view of the objects of an informer that are in a scope. */
@@ -25,6 +26,11 @@ record ScopedInformer<T extends HasMetadata>(WatchScope<T> scope, Informer<T> al
 
   private List<T> inScope(List<T> objects) {
     return objects.stream().filter(scope::contains).toList();
+  }
+
+  @Override
+  public <K> Function<K, List<T>> index(Function<? super T, @Nullable K> key) {
+    return all.index(object -> scope.contains(object) ? key.apply(object) : null);
   }
 
   @Override

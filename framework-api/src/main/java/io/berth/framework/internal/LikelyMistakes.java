@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +95,11 @@ public final class LikelyMistakes {
     @Override
     public List<T> list() {
       return target.list();
+    }
+
+    @Override
+    public <K> Function<K, List<T>> index(Function<? super T, @Nullable K> key) {
+      return target.index(key);
     }
 
     @Override

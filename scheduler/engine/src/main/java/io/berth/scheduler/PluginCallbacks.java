@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Views of the scheduler's services for one plugin. They {@linkplain PluginExceptions guard} the handlers and tasks that it passes in. */
@@ -38,6 +39,11 @@ record PluginCallbacks(String plugin, SchedulingThread thread) {
       @Override
       public List<T> list(String namespace) {
         return informer.list(namespace);
+      }
+
+      @Override
+      public <K> Function<K, List<T>> index(Function<? super T, @Nullable K> key) {
+        return informer.index(object -> PluginExceptions.<K>getOrNull(plugin, "the key of an index", () -> key.apply(object)));
       }
 
       @Override

@@ -29,6 +29,8 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Node;
@@ -105,6 +107,13 @@ final class FollowingTest {
     }).build();
   }
 
+  private record Repairs(String name, Function<String, List<ConfigMap>> byNode) implements FilterPlugin {
+    @Override
+    public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+      return byNode.apply(node.name()).isEmpty() ? Status.SUCCESS : Status.unresolvable("closed for a repair");
+    }
+  }
+
   @Test
   void followsChangesAndWritesNothing() throws InterruptedException {
     cluster.createAll(List.of(node("n1", "4"), priorityClass("high", 10), pod("waiting").cpu("1").obj()));
@@ -119,6 +128,22 @@ final class FollowingTest {
       assertThat(check.ask(ROOM).fitting()).isEqualTo(1);
       assertThat(cluster.resourceVersion()).isEqualTo(version);
       assertThat(cluster.events()).isEmpty();
+    }
+  }
+
+  @Test
+  void anIndexHasTheObjectsOfAQuestionOnlyWhileItIsAnswered() throws InterruptedException {
+    Profile profile = DefaultProfile.profile().toBuilder().enable("Repairs",
+        handle -> new Repairs("Repairs", handle.lister(ResourceKind.of(ConfigMap.class)).index(map -> map.getData().get("closes"))))
+        .build();
+    ConfigMap repair =
+        new ConfigMapBuilder().withNewMetadata().withNamespace("default").withName("repair").endMetadata().addToData("closes", "n1")
+            .build();
+    cluster.createAll(List.of(node("n1", "4"), node("n2", "1")));
+
+    try (var check = FitCheck.builder().profile(profile).follow(cluster)) {
+      assertThat(check.ask(ROOM.with(List.of(repair))).fitting()).isEqualTo(1);
+      assertThat(check.ask(ROOM).fitting()).isEqualTo(5);
     }
   }
 

@@ -54,11 +54,10 @@ final class Wakeups implements EventPublisher {
     bench.handle().time().run();
   }
 
-  /** Adds the cache's nodes and pods to the informers. */
+  /** Adds the cache's pods to their informer. The informer of nodes follows the cache by itself. */
   static void listCachedObjects(Bench<?> bench) {
     FakeHandle handle = bench.handle();
     for (NodeInfo node : bench.cache().list()) {
-      addIfAbsent(handle.objects(ResourceKind.NODES), node.node());
       node.pods().forEach(placed -> addIfAbsent(handle.objects(ResourceKind.PODS), placed.pod()));
     }
   }

@@ -79,6 +79,11 @@ public final class Told<T extends HasMetadata> {
     }
   }
 
+  /** Returns the object that is there under this object's name, whether or not it has been told. */
+  public @Nullable T current(T object) {
+    return there.get(key(object));
+  }
+
   public @Nullable T get(String namespace, String name) {
     return told.get(namespace + "/" + name);
   }

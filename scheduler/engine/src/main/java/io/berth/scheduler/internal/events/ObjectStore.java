@@ -4,12 +4,14 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.ObjectIndexes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
   private final TreeMap<String, TreeMap<String, T>> objects = new TreeMap<>();
   private final Map<String, List<T>> listed = new HashMap<>();
   private final List<ResourceEventHandler<T>> handlers = new ArrayList<>();
+  private final ObjectIndexes<T> indexes = new ObjectIndexes<>();
   private @Nullable List<T> all;
   private @Nullable WatchState watch;
 
@@ -71,6 +74,11 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
   }
 
   @Override
+  public <K> Function<K, List<T>> index(Function<? super T, @Nullable K> key) {
+    return indexes.add(key, list());
+  }
+
+  @Override
   public void addHandler(ResourceEventHandler<T> handler) {
     handlers.add(handler);
     list().forEach(handler::onAdd);
@@ -80,6 +88,7 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
   void put(T object) {
     T before = objects.computeIfAbsent(namespace(object), n -> new TreeMap<>()).put(name(object), object);
     forgetLists(object);
+    indexes.put(object);
     for (ResourceEventHandler<T> handler : List.copyOf(handlers)) {
       if (before == null) {
         handler.onAdd(object);
@@ -99,6 +108,7 @@ final class ObjectStore<T extends HasMetadata> implements Informer<T> {
       objects.remove(namespace(last));
     }
     forgetLists(last);
+    indexes.remove(last);
     for (ResourceEventHandler<T> handler : List.copyOf(handlers)) {
       handler.onDelete(last, finalStateUnknown);
     }

@@ -3,6 +3,7 @@ package io.berth.services.internal.guard;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An informer that checks the thread of each call. */
@@ -23,6 +24,16 @@ record GuardedInformer<T>(Informer<T> target, HandleGuard guard) implements Info
   public List<T> list(String namespace) {
     guard.checkThread("Lister.list");
     return target.list(namespace);
+  }
+
+  @Override
+  public <K> Function<K, List<T>> index(Function<? super T, @Nullable K> key) {
+    guard.checkThread("Lister.index");
+    Function<K, List<T>> lookup = target.index(key);
+    return wanted -> {
+      guard.checkThread("Lister.index");
+      return lookup.apply(wanted);
+    };
   }
 
   @Override
