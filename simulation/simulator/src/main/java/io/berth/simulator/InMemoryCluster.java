@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two ways in. The methods of {@link Cluster} are requests: they pass the {@link WriteInterceptor}, and answer through
  * stages. {@link #create(HasMetadata)}, {@link #update(HasMetadata)}, {@link #delete(HasMetadata)} and the rest are for tests and
- * loaders: they act at once, may set what a request may not, and throw {@link RefusedException} when the cluster refuses.
+ * loaders: they act at once, may set what a request may not, and throw {@link RefusedException} when the cluster refuses. They store a
+ * generic object in the class that its kind is {@linkplain #register registered} with.
  *
  * <p>Objects are copied on their way in, and never change after that; those that come out are borrowed, and their lists and maps
  * cannot be changed. To change an object, build a new one from it and {@code update}.
@@ -129,8 +131,9 @@ public final class InMemoryCluster implements Cluster {
 
   /** Adds an object as it is, status, UID and times included; what is missing is filled in. */
   public <T extends HasMetadata> T create(T object) {
-    ResourceKind<T> kind = kinds.of(object);
-    return done(admitted(kind, Beans.frozen(object), draft -> objects.add(kind, Budgets.observed(draft))));
+    HasMetadata typed = kinds.typed(object);
+    ResourceKind<HasMetadata> kind = kinds.of(typed);
+    return kinds.inClassOf(object, done(admitted(kind, Beans.frozen(typed), draft -> objects.add(kind, Budgets.observed(draft)))));
   }
 
   /** Adds objects in order. */
@@ -140,9 +143,9 @@ public final class InMemoryCluster implements Cluster {
 
   /** Replaces an object, its status included; a resource version in it is a precondition. */
   public <T extends HasMetadata> T update(T object) {
-    ResourceKind<T> kind = kinds.of(object);
-    T draft = Beans.frozen(object);
-    return done(core.call(() -> objects.updateWhole(kind, draft)));
+    HasMetadata draft = Beans.frozen(kinds.typed(object));
+    ResourceKind<HasMetadata> kind = kinds.of(draft);
+    return kinds.inClassOf(object, done(core.call(() -> objects.updateWhole(kind, draft))));
   }
 
   /**
@@ -163,20 +166,20 @@ public final class InMemoryCluster implements Cluster {
 
   /** Deletes an object as a request does: a pod that runs gets its grace period, finalizers keep it. */
   public <T extends HasMetadata> void delete(T object) {
-    ResourceKind<T> kind = kinds.of(object);
+    ResourceKind<HasMetadata> kind = kinds.of(kinds.typed(object));
     done(core.call(() -> deletions.delete(kind, ObjectKey.of(object), "", null)));
   }
 
   /** Takes an object away at once, whatever would keep it. */
   public <T extends HasMetadata> void remove(T object) {
-    ResourceKind<T> kind = kinds.of(object);
+    ResourceKind<HasMetadata> kind = kinds.of(kinds.typed(object));
     ObjectKey key = ObjectKey.of(object);
     done(
         core.call(
             () -> {
-              T there = core.table(kind).get(key);
+              HasMetadata there = core.table(kind).get(key);
               return there == null
-                  ? Refusals.<T>notFound(kind, key.name())
+                  ? Refusals.<HasMetadata>notFound(kind, key.name())
                   : new WriteOutcome.Done<>(objects.remove(kind, there));
             }));
   }
@@ -188,8 +191,9 @@ public final class InMemoryCluster implements Cluster {
 
   /** The object as it is now, or {@code null}. */
   public <T extends HasMetadata> @Nullable T get(T object) {
-    ResourceKind<T> kind = kinds.of(object);
-    return core.call(() -> core.table(kind).get(ObjectKey.of(object)));
+    ResourceKind<HasMetadata> kind = kinds.of(kinds.typed(object));
+    HasMetadata stored = core.call(() -> core.table(kind).get(ObjectKey.of(object)));
+    return stored == null ? null : kinds.inClassOf(object, stored);
   }
 
   /** The pod of namespace {@code default}, or {@code null}. */
@@ -262,7 +266,15 @@ public final class InMemoryCluster implements Cluster {
 
   @Override
   public CompletionStage<WriteOutcome<Pod>> bind(ObjectRef<Pod> pod, String nodeName) {
-    return write(Verb.BIND, pod, () -> pods.bind(key(pod), pod.uid(), nodeName));
+    return write(Verb.BIND, pod, () -> pods.bind(key(pod), pod.uid(), nodeName, Map.of(), Map.of()));
+  }
+
+  /** Binds a pod, and in the same write adds the labels and annotations of the binding to it. */
+  public CompletionStage<WriteOutcome<Pod>> bind(
+      ObjectRef<Pod> pod, String nodeName, Map<String, String> labels, Map<String, String> annotations) {
+    Map<String, String> ownLabels = new LinkedHashMap<>(labels);
+    Map<String, String> ownAnnotations = new LinkedHashMap<>(annotations);
+    return write(Verb.BIND, pod, () -> pods.bind(key(pod), pod.uid(), nodeName, ownLabels, ownAnnotations));
   }
 
   @Override

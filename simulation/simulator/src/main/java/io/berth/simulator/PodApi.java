@@ -13,6 +13,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -35,7 +37,7 @@ final class PodApi {
   }
 
   /** Binds the pod; whether there is such a node is not asked. */
-  WriteOutcome<Pod> bind(ObjectKey key, String uid, String nodeName) {
+  WriteOutcome<Pod> bind(ObjectKey key, String uid, String nodeName, Map<String, String> labels, Map<String, String> annotations) {
     Pod there = core.table(ResourceKind.PODS).get(key);
     if (there == null) {
       return Refusals.notFound(ResourceKind.PODS, key.name());
@@ -50,6 +52,8 @@ final class PodApi {
     }
     Pod next = Beans.shallow(there);
     next.setMetadata(Beans.shallow(there.getMetadata()));
+    next.getMetadata().setLabels(merged(there.getMetadata().getLabels(), labels));
+    next.getMetadata().setAnnotations(merged(there.getMetadata().getAnnotations(), annotations));
     Node node = copyTopologyLabels ? core.table(ResourceKind.NODES).get(new ObjectKey("", nodeName)) : null;
     if (node != null) {
       PodAdmission.copyTopologyLabels(node, next.getMetadata());
@@ -65,6 +69,15 @@ final class PodApi {
     status.setConditions(List.copyOf(PodRules.withCondition(status.getConditions(), scheduled, core.now())));
     next.setStatus(status);
     return new WriteOutcome.Done<>(objects.write(ResourceKind.PODS, next));
+  }
+
+  private static @Nullable Map<String, String> merged(@Nullable Map<String, String> stored, Map<String, String> added) {
+    if (added.isEmpty()) {
+      return stored;
+    }
+    Map<String, String> all = stored == null ? new LinkedHashMap<>() : new LinkedHashMap<>(stored);
+    all.putAll(added);
+    return Collections.unmodifiableMap(all);
   }
 
   /** Changes conditions, nomination, and what a scheduler tells of claims. */

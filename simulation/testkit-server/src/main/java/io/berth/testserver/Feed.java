@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -28,14 +29,32 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
 
   private final Function<T, ObjectNode> toJson;
   private final ServerThreads threads;
-  private final Map<String, ObjectNode> objects = new TreeMap<>();
+  private final NavigableMap<String, ObjectNode> objects = new TreeMap<>();
   private final List<Change> history = new ArrayList<>();
   private final List<Watch> watches = new ArrayList<>();
   private long version;
   /** The version of the first list; the history has the changes after it. */
   private long first = Long.MAX_VALUE;
 
-  private record Change(long version, @Nullable ObjectNode before, ObjectNode after, boolean deleted) {}
+  private record Change(long version, String key, @Nullable ObjectNode before, ObjectNode after, boolean deleted) {}
+
+  /** A page of a list, with the token for the next page, which is empty on the last one. */
+  record Page(long version, List<ObjectNode> items, String next) {}
+
+  /** The version of a list, and the key at which its next page begins. */
+  private record Position(long version, String key) {
+    static Position of(String token) {
+      String[] parts = token.split("/", 2);
+      if (parts.length != 2 || !parts[0].matches("\\d{1,18}")) {
+        throw ApiException.badRequest("invalid continue token: " + token);
+      }
+      return new Position(Long.parseLong(parts[0]), parts[1]);
+    }
+
+    String token() {
+      return version + "/" + key;
+    }
+  }
 
   Feed(long clusterVersion, Function<T, ObjectNode> toJson, ServerThreads threads) {
     this.version = clusterVersion;
@@ -43,12 +62,37 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
     this.threads = threads;
   }
 
-  long version() {
-    return version;
+  /**
+   * Returns one page of a list. All pages show the objects as they were at the first one.
+   *
+   * @param limit 0 for all objects
+   * @param token empty for the first page
+   */
+  Page list(Selection selection, long limit, String token) {
+    Position from = token.isEmpty() ? new Position(version, "") : Position.of(token);
+    if (from.version < first) {
+      throw new ApiException(410, "Expired", "the continue token is too old; start a new list without it");
+    }
+    List<ObjectNode> items = new ArrayList<>();
+    for (Map.Entry<String, ObjectNode> object : objectsAt(from.version).tailMap(from.key).entrySet()) {
+      if (selection.contains(object.getValue())) {
+        if (limit > 0 && items.size() == limit) {
+          return new Page(from.version, items, new Position(from.version, object.getKey()).token());
+        }
+        items.add(object.getValue());
+      }
+    }
+    return new Page(from.version, items, "");
   }
 
-  List<ObjectNode> list(Selection selection) {
-    return objects.values().stream().filter(selection::contains).toList();
+  private NavigableMap<String, ObjectNode> objectsAt(long earlier) {
+    if (earlier >= version) {
+      return objects;
+    }
+    NavigableMap<String, ObjectNode> then = new TreeMap<>(objects);
+    history.reversed().stream().takeWhile(change -> change.version > earlier)
+        .forEachOrdered(change -> then.compute(change.key, (_, _) -> change.before));
+    return then;
   }
 
   /**
@@ -73,7 +117,7 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
 
   private void open(Watch watch, long from, Duration lifetime) {
     if (from == 0) {
-      list(watch.selection).forEach(object -> watch.send("ADDED", object));
+      list(watch.selection, 0, "").items.forEach(object -> watch.send("ADDED", object));
     } else if (from < first) {
       watch.send("ERROR", new ApiException(410, "Expired", "too old resource version: " + from + " (" + first + ")").status());
       end(watch);
@@ -111,7 +155,7 @@ final class Feed<T extends HasMetadata> implements EventSink<T> {
     String key = requireNonNullElse(object.getMetadata().getNamespace(), "") + "/" + object.getMetadata().getName();
     ObjectNode after = toJson.apply(object);
     version = Math.max(version, Long.parseLong(object.getMetadata().getResourceVersion()));
-    var change = new Change(version, deleted ? objects.remove(key) : objects.put(key, after), after, deleted);
+    var change = new Change(version, key, deleted ? objects.remove(key) : objects.put(key, after), after, deleted);
     history.add(change);
     watches.forEach(watch -> watch.offer(change));
   }

@@ -13,6 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
  * the finalizers, and replaces other lists. Its directives, such as {@code $patch}, are refused.
  */
 final class Patches {
+  private static final String STRATEGIC = "application/strategic-merge-patch+json";
+
   /** The field that identifies an element, by the name of its list. */
   private static final Map<String, String> KEYS = Map.of("conditions", "type", "ownerReferences", "uid", "containers", "name",
       "initContainers", "name", "volumes", "name", "env", "name", "schedulingGates", "name", "resourceClaims", "name",
@@ -21,12 +23,15 @@ final class Patches {
   private Patches() {}
 
   /** Returns the patched object. The stored one may be modified. */
-  static JsonNode apply(String contentType, ObjectNode stored, JsonNode patch) {
+  static JsonNode apply(String contentType, ObjectNode stored, JsonNode patch, boolean isCustomResource) {
+    if (isCustomResource && contentType.equals(STRATEGIC)) {
+      throw new ApiException(415, "UnsupportedMediaType", "a custom resource has no strategic merge patch; use a JSON or merge patch");
+    }
     try {
       return switch (contentType) {
         case "application/json-patch+json" -> JsonPatch.apply(patch, stored);
         case "application/merge-patch+json" -> merge(stored, patch, false);
-        case "application/strategic-merge-patch+json" -> merge(stored, patch, true);
+        case STRATEGIC -> merge(stored, patch, true);
         default -> throw new ApiException(415, "UnsupportedMediaType",
             "the test server has no patches of type " + contentType + "; use a JSON, merge or strategic merge patch");
       };

@@ -9,14 +9,18 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.mockwebserver.http.MockResponse;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,27 +31,34 @@ final class Resource<T extends HasMetadata> {
   private final KubernetesSerialization json = new KubernetesSerialization();
   private final InMemoryCluster cluster;
   private final ResourceKind<T> kind;
+  private final WriteRules rules;
   private final Feed<T> feed;
 
   Resource(InMemoryCluster cluster, ResourceKind<T> kind, ServerThreads threads) {
     this.cluster = cluster;
     this.kind = kind;
+    this.rules = new WriteRules(kind);
     this.feed = new Feed<>(cluster.resourceVersion(), this::tree, threads);
     cluster.watch(kind, feed);
   }
 
   MockResponse answer(ApiRequest request, boolean isWebSocket) {
     String part = request.name().isEmpty() ? "collection" : request.subresource().isEmpty() ? "object" : request.subresource();
-    String verb = request.method() + " " + (kind.equals(ResourceKind.PODS) ? part.replace("resize", "object") : part);
-    if (isDryRun(request, verb) && !verb.equals("PUT object")) {
+    String verb = request.method() + " " + part;
+    if (List.of("binding", "eviction", "resize").contains(part) && !kind.equals(ResourceKind.PODS)) {
+      throw new ApiException(404, "NotFound", kind + " has no subresource " + part);
+    }
+    if (isDryRun(request, verb) && !List.of("PUT object", "PUT resize").contains(verb)) {
       throw ApiException.badRequest("the test server has dry runs only for updates");
     }
     return switch (verb) {
-      case "GET collection" -> List.of("true", "1").contains(request.parameter("watch")) ? watch(request, isWebSocket) : list(request);
-      case "GET object", "GET status" -> Routes.reply(200, tree(get(request)));
+      case "GET collection" ->
+          List.of("true", "1").contains(request.parameter("watch")) ? watch(request, isWebSocket) : reply(page(request));
+      case "GET object", "GET status", "GET resize" -> Routes.reply(200, tree(get(request)));
       case "POST collection" -> Routes.reply(201, tree(create(request)));
-      case "PUT object", "PUT status" -> Routes.reply(200, tree(ApiException.resultOf(update(request, request.json()))));
-      case "PATCH object", "PATCH status" -> Routes.reply(200, tree(patch(request)));
+      case "PUT object", "PUT status", "PUT resize" -> Routes.reply(200, tree(write(request, _ -> request.json())));
+      case "PATCH object", "PATCH status", "PATCH resize" -> Routes.reply(200,
+          tree(write(request, stored -> Patches.apply(request.contentType(), tree(stored), request.json(), rules.isCustom()))));
       case "DELETE object" -> Routes.reply(200, tree(delete(reference(kind, request, preconditionUid(request.json())), request)));
       case "DELETE collection" -> deleteAll(request);
       case "POST binding" -> bind(request);
@@ -62,10 +73,17 @@ final class Resource<T extends HasMetadata> {
         || (verb.equals("POST eviction") && !request.json().at("/deleteOptions/dryRun").isEmpty());
   }
 
-  private MockResponse list(ApiRequest request) {
+  private Feed.Page page(ApiRequest request) {
+    return feed.list(Selection.of(request), Long.parseLong("0" + request.parameter("limit")), request.parameter("continue"));
+  }
+
+  private MockResponse reply(Feed.Page page) {
     ObjectNode list = typed(JsonMapper.shared().createObjectNode()).put("kind", kind.kind() + "List");
-    list.putObject("metadata").put("resourceVersion", Long.toString(feed.version()));
-    list.putArray("items").addAll(feed.list(Selection.of(request)));
+    ObjectNode metadata = list.putObject("metadata").put("resourceVersion", Long.toString(page.version()));
+    if (!page.next().isEmpty()) {
+      metadata.put("continue", page.next());
+    }
+    list.putArray("items").addAll(page.items());
     return Routes.reply(200, list);
   }
 
@@ -100,36 +118,77 @@ final class Resource<T extends HasMetadata> {
         new EventNote(type, text(event.getReason()), text(event.getAction()), text(event.getNote()), text(event.getReportingController())));
   }
 
-  private WriteOutcome<T> update(ApiRequest request, JsonNode body) {
-    T object = bean(request, body);
-    if (!request.name().equals(object.getMetadata().getName())) {
+  /** The test's own thread may write the object between the read and the update. The request then applies to the newer version. */
+  private T write(ApiRequest request, Function<T, JsonNode> bodyFor) {
+    T stored = get(request);
+    WriteOutcome<T> outcome = update(request, stored, bean(request, bodyFor.apply(stored)));
+    return outcome instanceof WriteOutcome.Conflict && !get(request).equals(stored)
+        ? write(request, bodyFor)
+        : ApiException.resultOf(outcome);
+  }
+
+  private WriteOutcome<T> update(ApiRequest request, T stored, T given) {
+    if (!request.name().equals(given.getMetadata().getName())) {
       throw ApiException.badRequest("the name of the object is not " + request.name() + ", which is the name in the URL");
     }
+    T object = request.subresource().equals("resize") ? withPreconditionsOf(given, WriteRules.resized(tree(stored), tree(given))) : given;
     if (!request.parameter("dryRun").isEmpty()) {
-      String stored = get(request).getMetadata().getResourceVersion();
-      return stored.equals(requireNonNullElse(object.getMetadata().getResourceVersion(), stored))
+      String version = stored.getMetadata().getResourceVersion();
+      return version.equals(requireNonNullElse(object.getMetadata().getResourceVersion(), version))
           ? new WriteOutcome.Done<>(object)
           : new WriteOutcome.Conflict<>("the object has been modified");
     }
-    return now(request.subresource().equals("status") ? cluster.updateStatus(kind, object) : cluster.update(kind, object));
+    return request.subresource().equals("status") ? updateStatus(stored, object) : now(cluster.update(kind, object));
   }
 
-  /** The test's own thread may write the object between the read and the update. The patch then applies to the newer version. */
-  private T patch(ApiRequest request) {
-    T stored = get(request);
-    WriteOutcome<T> outcome = update(request, Patches.apply(request.contentType(), tree(stored), request.json()));
-    return outcome instanceof WriteOutcome.Conflict && !get(request).equals(stored) ? patch(request) : ApiException.resultOf(outcome);
+  /** The cluster's own update of a status ignores all metadata, so a request that changes both is one write of the whole object. */
+  private WriteOutcome<T> updateStatus(T stored, T given) {
+    ObjectNode before = tree(stored);
+    ObjectNode body = tree(given);
+    ObjectNode next = rules.withMetadataOfStatusUpdate(before, body);
+    if (next.equals(before)) {
+      return now(cluster.updateStatus(kind, given));
+    }
+    WriteRules.copy("status", body, next);
+    try {
+      return new WriteOutcome.Done<>(cluster.update(withPreconditionsOf(given, next)));
+    } catch (RefusedException changedMeanwhile) {
+      return new WriteOutcome.Conflict<>(text(changedMeanwhile.getMessage()));
+    }
+  }
+
+  /** Returns an edit of the stored object with the UID and the version that the request has, which the cluster then checks. */
+  private T withPreconditionsOf(T given, ObjectNode edited) {
+    T object = json.unmarshal(edited.toString(), kind.type());
+    if (!text(given.getMetadata().getUid()).isEmpty()) {
+      object.getMetadata().setUid(given.getMetadata().getUid());
+    }
+    if (!text(given.getMetadata().getResourceVersion()).isEmpty()) {
+      object.getMetadata().setResourceVersion(given.getMetadata().getResourceVersion());
+    }
+    return object;
   }
 
   private T delete(ObjectRef<T> object, ApiRequest request) {
+    requireVersion(object, request.json().at("/preconditions/resourceVersion"));
     String inQuery = request.parameter("gracePeriodSeconds");
     return done(cluster.delete(object, inQuery.isEmpty() ? gracePeriod(request.json()) : Long.valueOf(inQuery)));
   }
 
   private MockResponse deleteAll(ApiRequest request) {
-    MockResponse listed = list(request);
-    feed.list(Selection.of(request)).forEach(object -> delete(ObjectRef.of(kind, json.unmarshal(object.toString(), kind.type())), request));
-    return listed;
+    Feed.Page page = page(request);
+    page.items().forEach(object -> delete(ObjectRef.of(kind, json.unmarshal(object.toString(), kind.type())), request));
+    return reply(page);
+  }
+
+  /** Other requests and the controllers share this thread, so none of them can write between this check and the write that follows. */
+  private void requireVersion(ObjectRef<?> object, JsonNode precondition) {
+    String wanted = precondition.asString("");
+    HasMetadata stored = cluster.get(object.kind(), object.namespace(), object.name());
+    if (!wanted.isEmpty() && stored != null && !wanted.equals(stored.getMetadata().getResourceVersion())) {
+      throw new ApiException(409, "Conflict", "the ResourceVersion in the precondition (" + wanted + ") does not match the ResourceVersion "
+          + "in record (" + stored.getMetadata().getResourceVersion() + "). The object might have been modified");
+    }
   }
 
   private MockResponse bind(ApiRequest request) {
@@ -138,13 +197,24 @@ final class Resource<T extends HasMetadata> {
     if (node.isEmpty()) {
       throw new ApiException(422, "Invalid", "the binding has no target.name");
     }
-    done(cluster.bind(pod(request, binding.at("/metadata/uid").asString("")), node));
+    JsonNode metadata = binding.path("metadata");
+    ObjectRef<Pod> pod = reference(ResourceKind.PODS, request, metadata.path("uid").asString(""));
+    requireVersion(pod, metadata.path("resourceVersion"));
+    done(cluster.bind(pod, node, texts(metadata.path("labels")), texts(metadata.path("annotations"))));
     return Routes.reply(201, ApiException.status(201, "Success"));
+  }
+
+  private static Map<String, String> texts(JsonNode map) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    map.properties().forEach(entry -> texts.put(entry.getKey(), entry.getValue().asString()));
+    return texts;
   }
 
   private MockResponse evict(ApiRequest request) {
     JsonNode options = request.json().path("deleteOptions");
-    EvictionOutcome outcome = now(cluster.evict(pod(request, preconditionUid(options)), gracePeriod(options)));
+    ObjectRef<Pod> pod = reference(ResourceKind.PODS, request, preconditionUid(options));
+    requireVersion(pod, options.at("/preconditions/resourceVersion"));
+    EvictionOutcome outcome = now(cluster.evict(pod, gracePeriod(options)));
     return switch (outcome) {
       case EvictionOutcome.Evicted _ -> Routes.reply(201, ApiException.status(201, "Success"));
       case EvictionOutcome.AlreadyGone _ -> throw new ApiException(404, "NotFound", "pods \"" + request.name() + "\" not found");
@@ -159,13 +229,6 @@ final class Resource<T extends HasMetadata> {
         yield Routes.reply(429, status);
       }
     };
-  }
-
-  private ObjectRef<Pod> pod(ApiRequest request, String uid) {
-    if (!kind.equals(ResourceKind.PODS)) {
-      throw new ApiException(404, "NotFound", kind + " has no subresource " + request.subresource());
-    }
-    return reference(ResourceKind.PODS, request, uid);
   }
 
   private static <R extends HasMetadata> ObjectRef<R> reference(ResourceKind<R> kind, ApiRequest request, String uid) {
@@ -190,7 +253,11 @@ final class Resource<T extends HasMetadata> {
       throw ApiException.badRequest("the namespace of the object, " + namespace + ", is not the namespace in the URL");
     }
     metadata.put("namespace", kind.namespaced() ? request.namespace() : null);
-    return json.unmarshal(typed(object).toString(), kind.type());
+    T bean = json.unmarshal(typed(object).toString(), kind.type());
+    if (rules.isCustom()) {
+      rules.requireNothingLost(object, tree(bean));
+    }
+    return bean;
   }
 
   private ObjectNode tree(T object) {

@@ -9,15 +9,12 @@ import io.fabric8.mockwebserver.http.Dispatcher;
 import io.fabric8.mockwebserver.http.MockResponse;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The paths of the server. Requests are answered on the thread that delivers the cluster's changes, so each list and watch includes all
@@ -40,10 +37,12 @@ final class Routes extends Dispatcher {
   @Override
   public MockResponse dispatch(RecordedRequest request) {
     try {
-      return switch (request.getPath().replaceFirst("/?(\\?.*)?$", "")) {
+      String path = request.getPath().replaceFirst("/?(\\?.*)?$", "");
+      return switch (path) {
         case "/healthz", "/livez", "/readyz" -> new MockResponse().setResponseCode(200).setBody("ok");
         case "/version" -> reply(200, JsonMapper.shared().valueToTree(Map.of("major", "1", "minor", "38", "gitVersion", "v1.38.0")));
-        default -> answer(ApiRequest.of(request), request.getHeader("Upgrade") != null);
+        default -> new Discovery(cluster.kinds()).at(path).map(document -> reply(200, document))
+            .orElseGet(() -> answer(ApiRequest.of(request), request.getHeader("Upgrade") != null));
       };
     } catch (RuntimeException e) {
       ApiException refusal = refusal(e instanceof CompletionException ? requireNonNullElse(e.getCause(), e) : e);
@@ -55,17 +54,17 @@ final class Routes extends Dispatcher {
     if (failure instanceof ApiException refusal) {
       return refusal;
     }
+    if (failure instanceof KubernetesClientException && failure.getCause() instanceof JacksonException cause) {
+      return ApiException.badRequest(cause.toString()); // the wrapper's message names no field
+    }
     boolean isBadInput =
         failure instanceof JacksonException || failure instanceof KubernetesClientException || failure instanceof IllegalArgumentException;
     return isBadInput ? ApiException.badRequest(failure.toString()) : new ApiException(500, "InternalError", failure.toString());
   }
 
   private MockResponse answer(ApiRequest request, boolean isWebSocket) {
-    List<ResourceKind<?>> kinds = cluster.kinds().stream().filter(kind -> kind.apiVersion().equals(request.apiVersion())).toList();
-    if (request.plural().isEmpty() && !kinds.isEmpty()) {
-      return reply(200, discovery(request.apiVersion(), kinds));
-    }
-    ResourceKind<?> kind = kinds.stream().filter(each -> each.plural().equals(request.plural())).findFirst()
+    ResourceKind<?> kind = cluster.kinds().stream()
+        .filter(each -> each.apiVersion().equals(request.apiVersion()) && each.plural().equals(request.plural())).findFirst()
         .orElseThrow(() -> new ApiException(404, "NotFound",
             "the test server has no " + request.apiVersion() + "/" + request.plural() + "; give its kind to TestApiServer.start"));
     // Two tasks, because a new resource gets its first list in a task between them.
@@ -73,12 +72,5 @@ final class Routes extends Dispatcher {
         .<Resource<?>>supplyAsync(() -> resources.computeIfAbsent(kind, key -> new Resource<>(cluster, key, threads)), threads.main())
         .join();
     return CompletableFuture.supplyAsync(() -> resource.answer(request, isWebSocket), threads.main()).join();
-  }
-
-  private static ObjectNode discovery(String apiVersion, List<ResourceKind<?>> kinds) {
-    ObjectNode list = JsonMapper.shared().createObjectNode().put("kind", "APIResourceList").put("apiVersion", "v1");
-    ArrayNode entries = list.put("groupVersion", apiVersion).putArray("resources");
-    kinds.forEach(kind -> entries.addObject().put("name", kind.plural()).put("kind", kind.kind()).put("namespaced", kind.namespaced()));
-    return list;
   }
 }

@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  *
  * <p>It serves lists, watches over WebSockets, writes, patches, bindings, evictions and Leases. It has the namespaces {@code default} and
  * {@code kube-system}, kubelets that start and end pods at once, and the controllers for disruption budgets and resource claims. It has no
- * controllers for workloads, no authentication, no server-side apply, and does not validate objects. Time is real. Thread-safe.
+ * controllers for workloads, no authentication, no server-side apply, and does not validate objects. Unlike a real server, it accepts an
+ * object whose namespace does not exist. Time is real. Thread-safe.
  */
 public final class TestApiServer implements AutoCloseable {
   /** The mock server logs each request. The field keeps the level from being garbage-collected with its logger. */
@@ -82,7 +83,8 @@ public final class TestApiServer implements AutoCloseable {
    * Starts a server that has the kinds which scheduling uses, ConfigMaps, Leases and Events.
    *
    * @param customKinds further kinds, as if their definitions were installed. A kind is also served once the test has created an object of
-   *     its class in the {@link #cluster}
+   *     its class in the {@link #cluster}. A request with a field that the kind's class lacks is refused; with the class
+   *     {@code GenericKubernetesResource}, all fields are kept
    */
   public static TestApiServer start(ResourceKind<?>... customKinds) {
     if (MOCK_LOG.getLevel() == null) {
