@@ -3,6 +3,7 @@ package io.berth.cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The Lease and the times of a {@link LeaderElection}. The defaults are those of kube-scheduler. Immutable.
@@ -54,13 +55,13 @@ public final class LeaseOptions {
     this.retryPeriod = retryPeriod;
   }
 
-  /** Returns the default options for a Lease. The identity is the host's name. Several elections may share the options. */
+  /** Returns the default options for a Lease. The identity is the host's name with a random suffix. */
   public static LeaseOptions of(String namespace, String name) {
-    String identity = Fabric8Cluster.hostName();
+    String identity = Fabric8Cluster.hostName() + "_" + UUID.randomUUID();
     return new LeaseOptions(namespace, name, identity, DEFAULT_LEASE_DURATION, DEFAULT_RENEW_DEADLINE, DEFAULT_RETRY_PERIOD);
   }
 
-  /** Returns a copy with another name for this process. It need not be unique, since each election appends a random suffix. */
+  /** Returns a copy with another name for this process. No two processes may have the same, not even one after the other. */
   public LeaseOptions withIdentity(String value) {
     return new LeaseOptions(namespace, name, value, leaseDuration, renewDeadline, retryPeriod);
   }
@@ -84,7 +85,7 @@ public final class LeaseOptions {
     return name;
   }
 
-  /** Returns the name of this process, with which {@link LeaderElection#identity()} begins. */
+  /** Returns the name under which this process holds the Lease. */
   public String identity() {
     return identity;
   }

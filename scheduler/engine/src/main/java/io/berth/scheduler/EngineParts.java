@@ -8,7 +8,6 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
-import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -100,10 +99,9 @@ record EngineParts(
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     var lifecycle = new Lifecycle(thread);
     thread.measureBy(timers);
-    thread.onException(new FailureLog(timers, lifecycle::thrower, builder.observer, LoggerFactory.getLogger(Scheduler.class)::error));
-    SchedulingObserver observer = builder.observer.equals(SchedulingObserver.NONE)
-        ? SchedulingObserver.NONE
-        : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
+    var observers = new Observers(builder.observers);
+    thread.onException(new FailureLog(timers, lifecycle::thrower, observers, LoggerFactory.getLogger(Scheduler.class)::error));
+    SchedulingObserver observer = observers.guarded();
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
     var stores = new Stores();
     var view = new PluginsEngineView(stores);

@@ -42,7 +42,7 @@ public final class SchedulerBuilder {
   FeatureGates featureGates = FeatureGates.defaults();
   @Nullable EffectiveRequests effectiveRequests;
   SchedulerMetrics metrics = SchedulerMetrics.NONE;
-  SchedulingObserver observer = SchedulingObserver.NONE;
+  final List<SchedulingObserver> observers = new ArrayList<>();
   SchedulerOptions options = SchedulerOptions.defaults();
   Duration preBindTimeout = Duration.ZERO;
   boolean strict;
@@ -164,9 +164,9 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** Hears what becomes of each waiting pod; nobody does unless given. */
+  /** Adds an observer of the waiting pods. Observers are called in the order in which they were added. */
   public SchedulerBuilder observer(SchedulingObserver value) {
-    observer = Objects.requireNonNull(value, "observer");
+    observers.add(Objects.requireNonNull(value, "observer"));
     return this;
   }
 

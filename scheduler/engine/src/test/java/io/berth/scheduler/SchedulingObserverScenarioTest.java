@@ -94,6 +94,23 @@ class SchedulingObserverScenarioTest {
   }
 
   @Test
+  void everyObserverIsCalledEvenIfAnEarlierOneThrows() {
+    var broken = new SchedulingObserver() {
+      @Override
+      public void bound(PodInfo pod) {
+        heard.add("the first observer");
+        throw new IllegalStateException("no span");
+      }
+    };
+    var harness = new SchedulerHarness(builder -> builder.observer(broken).observer(new Notes()),
+        profile("default-scheduler").enable("Cpu", handle -> cpuFilter("Cpu")).build());
+
+    harness.given(node("n1").cpu("1").obj(), pod("p").obj());
+
+    assertThat(heard).endsWith("the first observer", "p bound to n1");
+  }
+
+  @Test
   void eachWaitingPodEndsWithOneCallAndOtherPodsGetNone() {
     var harness = new SchedulerHarness(builder -> builder.observer(new Notes()), profile("default-scheduler")
         .enable("Cpu", handle -> cpuFilter("Cpu"))

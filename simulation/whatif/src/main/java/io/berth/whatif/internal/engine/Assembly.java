@@ -67,7 +67,7 @@ public final class Assembly implements AutoCloseable {
   /**
    * Builds a scheduler on this clock and cluster. Unless the settings give another generator, it breaks ties as a replay does.
    *
-   * @param settings may override everything but the observer; a feature joins to observe
+   * @param settings may override the clock, the executors and the generator
    * @throws IllegalArgumentException if the profiles do not work together
    */
   public Scheduler buildScheduler(List<Profile> profiles, Consumer<SchedulerBuilder> settings) {
