@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -77,12 +76,12 @@ public final class LeaderElection {
         () -> isLeader() ? null : "this process does not hold the Lease " + options);
   }
 
-  /** Returns an election that has not started. It has an identity of its own, since two holders of one name would both lead. */
+  /** Returns an election that has not started. */
   public static LeaderElection of(Fabric8Cluster cluster, LeaseOptions options) {
-    return new LeaderElection(cluster, options.withIdentity(options.identity() + "_" + UUID.randomUUID()), System::nanoTime);
+    return new LeaderElection(cluster, options.forNewElection(), System::nanoTime);
   }
 
-  /** Returns the name under which this election holds the Lease: the identity of its options, with a random suffix. */
+  /** Returns the name under which this election holds the Lease: that of its options, with a suffix if another election has used them. */
   public String identity() {
     return options.identity();
   }

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The Lease and the times of a {@link LeaderElection}. The defaults are those of kube-scheduler. Immutable.
+ * The Lease and the times of a {@link LeaderElection}. The defaults are those of kube-scheduler. Thread-safe, and
+ * several elections may share one instance.
  *
  * <p>Source: client-go/tools/leaderelection/leaderelection.go (LeaderElectionConfig), v0.38.0-rc.0.
  */
@@ -24,15 +26,22 @@ public final class LeaseOptions {
 
   private final String namespace;
   private final String name;
-  private final String identity;
+  private final Identity identity;
   private final Duration leaseDuration;
   private final Duration renewDeadline;
   private final Duration retryPeriod;
 
+  /** Copies of the options share this object, so that only one election gets the exact name. */
+  private record Identity(String name, AtomicBoolean taken) {
+    Identity(String name) {
+      this(name, new AtomicBoolean());
+    }
+  }
+
   private LeaseOptions(
-      String namespace, String name, String identity, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
+      String namespace, String name, Identity identity, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
     List<String> problems = new ArrayList<>();
-    if (namespace.isBlank() || name.isBlank() || identity.isBlank()) {
+    if (namespace.isBlank() || name.isBlank() || identity.name.isBlank()) {
       problems.add("the Lease's namespace and name, and the identity, must not be empty");
     }
     if (retryPeriod.toMillis() <= 0) {
@@ -57,13 +66,13 @@ public final class LeaseOptions {
 
   /** Returns the default options for a Lease. The identity is the host's name with a random suffix. */
   public static LeaseOptions of(String namespace, String name) {
-    String identity = Fabric8Cluster.hostName() + "_" + UUID.randomUUID();
+    var identity = new Identity(Fabric8Cluster.hostName() + "_" + UUID.randomUUID());
     return new LeaseOptions(namespace, name, identity, DEFAULT_LEASE_DURATION, DEFAULT_RENEW_DEADLINE, DEFAULT_RETRY_PERIOD);
   }
 
   /** Returns a copy with another name for this process. No two processes may have the same, not even one after the other. */
   public LeaseOptions withIdentity(String value) {
-    return new LeaseOptions(namespace, name, value, leaseDuration, renewDeadline, retryPeriod);
+    return new LeaseOptions(namespace, name, new Identity(value), leaseDuration, renewDeadline, retryPeriod);
   }
 
   /**
@@ -85,9 +94,14 @@ public final class LeaseOptions {
     return name;
   }
 
-  /** Returns the name under which this process holds the Lease. */
+  /** Returns the name under which the first election with these options holds the Lease. Further elections append a random suffix. */
   public String identity() {
-    return identity;
+    return identity.name;
+  }
+
+  /** Returns the options for one more election. Two elections with one identity would each take the other's Lease for its own. */
+  LeaseOptions forNewElection() {
+    return identity.taken.getAndSet(true) ? withIdentity(identity.name + "-" + UUID.randomUUID()) : this;
   }
 
   Duration leaseDuration() {

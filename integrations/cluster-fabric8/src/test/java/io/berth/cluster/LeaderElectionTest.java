@@ -295,17 +295,19 @@ final class LeaderElectionTest {
 
   @Test
   void twoElectionsWithTheSameOptionsDoNotBothLead() throws InterruptedException {
-    var shared = LeaseOptions.of("team", "berth").withIdentity("shop").withTimes(Duration.ofHours(1), Duration.ofMinutes(30), RETRY);
+    var shared = LeaseOptions.of("team", "berth").withIdentity("shop");
     List<LeaderElection> elections = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       var delays = new ManualDelays();
-      var election = LeaderElection.of(new Fabric8Cluster(server.client(), Clock.systemUTC(), Runnable::run, "shop", delays), shared);
+      var election = LeaderElection.of(new Fabric8Cluster(server.client(), Clock.systemUTC(), Runnable::run, "shop", delays),
+          shared.withTimes(Duration.ofHours(1), Duration.ofMinutes(30), RETRY));
       election.start();
       delays.awaitRunning(RETRY);
       elections.add(election);
     }
 
     assertThat(elections).map(LeaderElection::isLeader).containsExactly(true, false);
-    assertThat(elections).map(LeaderElection::identity).allMatch(identity -> identity.startsWith("shop_"));
+    assertThat(spec("holderIdentity")).isEqualTo("shop");
+    assertThat(elections.getLast().identity()).startsWith("shop-");
   }
 }
