@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +139,17 @@ final class Resource<T extends HasMetadata> {
           ? new WriteOutcome.Done<>(object)
           : new WriteOutcome.Conflict<>("the object has been modified");
     }
-    return request.subresource().equals("status") ? updateStatus(stored, object) : now(cluster.update(kind, object));
+    return request.subresource().equals("status") ? updateStatus(stored, object) : now(cluster.update(kind, withStatusOf(stored, object)));
+  }
+
+  /** The cluster keeps the stored status by itself, but not the unknown fields in it. */
+  private T withStatusOf(T stored, T given) {
+    if (!rules.isCustom()) {
+      return given;
+    }
+    ObjectNode next = tree(given);
+    WriteRules.copy("status", tree(stored), next);
+    return bean(next);
   }
 
   /** The cluster's own update of a status ignores all metadata, so a request that changes both is one write of the whole object. */
@@ -146,12 +157,14 @@ final class Resource<T extends HasMetadata> {
     ObjectNode before = tree(stored);
     ObjectNode body = tree(given);
     ObjectNode next = rules.withMetadataOfStatusUpdate(before, body);
-    if (next.equals(before)) {
+    boolean keepsMetadata = next.equals(before);
+    WriteRules.copy("status", body, next);
+    T whole = withPreconditionsOf(given, next);
+    if (keepsMetadata && Objects.equals(UnknownFields.of(whole), UnknownFields.of(stored))) {
       return now(cluster.updateStatus(kind, given));
     }
-    WriteRules.copy("status", body, next);
     try {
-      return new WriteOutcome.Done<>(cluster.update(withPreconditionsOf(given, next)));
+      return new WriteOutcome.Done<>(cluster.update(whole));
     } catch (RefusedException changedMeanwhile) {
       return new WriteOutcome.Conflict<>(text(changedMeanwhile.getMessage()));
     }
@@ -159,7 +172,7 @@ final class Resource<T extends HasMetadata> {
 
   /** Returns an edit of the stored object with the UID and the version that the request has, which the cluster then checks. */
   private T withPreconditionsOf(T given, ObjectNode edited) {
-    T object = json.unmarshal(edited.toString(), kind.type());
+    T object = bean(edited);
     if (!text(given.getMetadata().getUid()).isEmpty()) {
       object.getMetadata().setUid(given.getMetadata().getUid());
     }
@@ -253,15 +266,19 @@ final class Resource<T extends HasMetadata> {
       throw ApiException.badRequest("the namespace of the object, " + namespace + ", is not the namespace in the URL");
     }
     metadata.put("namespace", kind.namespaced() ? request.namespace() : null);
-    T bean = json.unmarshal(typed(object).toString(), kind.type());
+    return bean(typed(object));
+  }
+
+  private T bean(ObjectNode object) {
+    T bean = json.unmarshal(object.toString(), kind.type());
     if (rules.isCustom()) {
-      rules.requireNothingLost(object, tree(bean));
+      UnknownFields.keep(bean, object, tree(bean));
     }
     return bean;
   }
 
   private ObjectNode tree(T object) {
-    return typed((ObjectNode) JsonMapper.shared().readTree(json.asJson(object)));
+    return typed(UnknownFields.restore((ObjectNode) JsonMapper.shared().readTree(json.asJson(object))));
   }
 
   private ObjectNode typed(ObjectNode object) {

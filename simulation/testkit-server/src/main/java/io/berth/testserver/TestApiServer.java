@@ -83,8 +83,7 @@ public final class TestApiServer implements AutoCloseable {
    * Starts a server that has the kinds which scheduling uses, ConfigMaps, Leases and Events.
    *
    * @param customKinds further kinds, as if their definitions were installed. A kind is also served once the test has created an object of
-   *     its class in the {@link #cluster}. A request with a field that the kind's class lacks is refused; with the class
-   *     {@code GenericKubernetesResource}, all fields are kept
+   *     its class in the {@link #cluster}. The server keeps the fields of a request that the kind's class lacks
    */
   public static TestApiServer start(ResourceKind<?>... customKinds) {
     if (MOCK_LOG.getLevel() == null) {

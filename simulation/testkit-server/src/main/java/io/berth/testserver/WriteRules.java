@@ -1,7 +1,6 @@
 package io.berth.testserver;
 
 import io.berth.framework.cluster.ResourceKind;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
@@ -67,32 +66,6 @@ record WriteRules(ResourceKind<?> kind) {
 
   private static List<JsonNode> names(JsonNode containers) {
     return containers.valueStream().map(container -> container.path("name")).toList();
-  }
-
-  /**
-   * Refuses a custom resource with fields that its class cannot store. Whether a real server keeps them depends on the kind's definition,
-   * which this server does not have.
-   */
-  void requireNothingLost(JsonNode body, JsonNode storable) {
-    List<String> lost = new ArrayList<>();
-    collectLost("", body, storable, lost);
-    if (!lost.isEmpty()) {
-      throw ApiException.badRequest("the test server stores " + kind + " as " + kind.type().getSimpleName() + ", which has no "
-          + String.join(", ", lost) + "; to keep all fields, give TestApiServer.start this kind with the class GenericKubernetesResource");
-    }
-  }
-
-  private static void collectLost(String path, JsonNode given, JsonNode kept, List<String> lost) {
-    if (given.isObject()) {
-      given.properties().forEach(
-          field -> collectLost((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue(), kept.path(field.getKey()), lost));
-    } else if (given.isArray()) {
-      for (int i = 0; i < given.size(); i++) {
-        collectLost(path + "[" + i + "]", given.path(i), kept.path(i), lost);
-      }
-    } else if (kept.isMissingNode() && !given.isNull() && !given.asString().isEmpty()) {
-      lost.add(path);
-    }
   }
 
   /** Copies a field, or its absence. */

@@ -129,15 +129,33 @@ final class ApiRulesTest {
   }
 
   @Test
-  void aCustomResourceRefusesAStrategicPatchAndFieldsThatItsClassLacks() {
+  void aCustomResourceRefusesAStrategicPatchAndAValueOfTheWrongType() {
     client.resource(rack(Map.of("drives", 8))).create();
     var rack = client.resources(Rack.class).withName("r1");
 
     assertRefused(415, "use a JSON or merge patch", () -> rack.patch(STRATEGIC, "{\"spec\": {\"drives\": 1}}"));
-    assertRefused(400, "has no spec.colour", () -> rack.patch(MERGE, "{\"spec\": {\"colour\": \"red\"}}"));
     assertRefused(400, "many", () -> rack.patch(MERGE, "{\"spec\": {\"drives\": \"many\"}}"));
 
     assertThat(rack.get().getSpec()).isEqualTo(new Drives(8));
+  }
+
+  @Test
+  void aCustomResourceKeepsTheFieldsThatItsClassLacks() {
+    Map<String, Object> spec = Map.of("drives", 8, "acme.com/colour", "red", "shelves", List.of(Map.of("fans", Map.of())));
+    var racks = client.genericKubernetesResources("acme.com/v1", "Rack");
+    GenericKubernetesResource created = racks.resource(rack(spec)).create();
+    assertThat(created.<Object>get("spec")).isEqualTo(spec);
+    assertThat(created.getMetadata().getAdditionalProperties()).isEmpty();
+
+    GenericKubernetesResource patched = racks.withName("r1").patch(MERGE, "{\"spec\": {\"acme.com/colour\": null}}");
+    assertThat(patched.getMetadata().getResourceVersion()).isNotEqualTo(created.getMetadata().getResourceVersion());
+
+    racks.withName("r1").subresource("status").patch(MERGE, "{\"spec\": {\"x\": 1}, \"status\": {\"drives\": 2, \"wiped\": 1}}");
+    racks.withName("r1").patch(MERGE, "{\"spec\": {\"drives\": 4}, \"status\": {\"wiped\": 2}}");
+
+    assertThat(racks.list().getItems().getFirst().getAdditionalProperties()).isEqualTo(
+        Map.of("spec", Map.of("drives", 4, "shelves", spec.get("shelves")), "status", Map.of("drives", 2, "wiped", 1)));
+    assertThat(cluster.list(RACKS)).map(Rack::getSpec).containsExactly(new Drives(4));
   }
 
   @Test
