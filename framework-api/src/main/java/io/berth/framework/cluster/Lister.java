@@ -32,8 +32,8 @@ public interface Lister<T> {
    * List<DriveLease> leases = leasesOn.apply(node.name());
    * }</pre>
    *
-   * <p>The lookup always agrees with the lister, also in an informer's handler. Its result is empty for an unknown key. The listers of a
-   * {@code Handle} update the index with each change; the default implementation scans the list.
+   * <p>The lookup always agrees with the lister, also in an informer's handler. Its result is sorted by namespace and name, and is empty
+   * for an unknown key. The listers of a {@code Handle} update the index with each change; the default implementation scans the list.
    *
    * @param key returns an object's immutable key, or {@code null} to leave the object out. It must depend only on the object. If it throws,
    *     a scheduler reports the exception and leaves the object out
