@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Compute what all nodes share in a {@link PreScorePlugin}, and bring raw scores into the range with {@link ScoreExtensions}. The
- * weight is set in the {@link Profile}, and {@code ScoreContract} tests a plugin.
+ * weight is set in the {@link Profile}, and {@code ScoreContract} tests a plugin. Beside {@code GpuPacking}, the score competes with
+ * packing if the pod takes GPUs, and otherwise with the default scores.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

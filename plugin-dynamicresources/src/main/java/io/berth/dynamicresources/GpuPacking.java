@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Score plugin that chooses the node, and the devices on it, where the fewest GPUs become unusable for the cluster's running and pending
  * pods. It knows extended resources, and DRA devices with their shares and partitions. It outranks the default scores that spread pods, and
- * gives way to preferences that a pod or the profile states. Upstream has no counterpart.
+ * gives way to preferences that a pod or the profile states. For a pod with GPUs, custom Score plugins compete with it on equal terms.
+ * Upstream has no counterpart.
  */
 public final class GpuPacking {
   /** The plugin's name. */
@@ -145,6 +146,11 @@ public final class GpuPacking {
     public Status normalizeScore(CycleState state, PodInfo pod, NodeScoreList scores) {
       scorer(state, pod).normalize(scores);
       return Status.SUCCESS;
+    }
+
+    @Override
+    public boolean takesGpus(CycleState state, PodInfo pod) {
+      return scorer(state, pod).takesGpus();
     }
 
     @Override

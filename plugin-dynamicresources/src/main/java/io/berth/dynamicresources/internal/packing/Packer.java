@@ -186,6 +186,11 @@ public final class Packer implements NodeChanges.Listener {
       this.cacheable = cacheable;
     }
 
+    /** Returns whether the pod takes a GPU, or a part of one. */
+    public boolean takesGpus() {
+      return !demand.needs().isEmpty();
+    }
+
     /** Returns a cache key for the raw scores, or {@code null}. */
     public @Nullable Object signature() {
       return cacheable ? List.of(current.mix().version(), inventory.version(), demand, isServer, pools.version()) : null;

@@ -75,7 +75,7 @@ final class ScoreRunner {
     long start = meter.start();
     int[] indexes = active.without(state.skipScorePlugins()).indexes();
     long[][] raw = new long[keepRaw ? indexes.length : 0][];
-    long[] applied = weights.of(pod);
+    long[] applied = weights.of(state, pod);
     Status status = prepare(indexes, state, pod, nodes);
     if (status.isSuccess()) {
       Arrays.fill(total, 0, nodes.size(), 0);
@@ -100,7 +100,7 @@ final class ScoreRunner {
   }
 
   private Status rankPrepared(int[] indexes, CycleState state, PodInfo pod, List<NodeInfo> nodes) {
-    long[] applied = weights.of(pod);
+    long[] applied = weights.of(state, pod);
     NodeResultCache cache = cacheOf(nodes);
     if (cache == null || !ranking.use(key(cache, indexes, applied))) {
       Arrays.fill(total, 0, nodes.size(), 0);

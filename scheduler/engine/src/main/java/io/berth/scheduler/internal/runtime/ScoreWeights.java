@@ -1,11 +1,14 @@
 package io.berth.scheduler.internal.runtime;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.ScorePlugin;
+import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.DefaultScore;
 import io.berth.services.internal.base.PackingScore;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The weights of a profile's Score plugins for one pod.
@@ -13,36 +16,44 @@ import java.util.List;
  * <p>They are the configured weights, unless the profile has a {@link PackingScore}. No single weight would then serve: packing has
  * to beat the 500 points of default spreading, and to lose against the 200 of a preferred affinity. So the weights are scaled into three
  * tiers. For example, a preferred affinity counts 2 x 10,000, packing 1 x 1,000, and the least allocated node 1.
+ *
+ * <p>A custom plugin joins the tier that ranks the pod's nodes: that of packing if the pod takes GPUs, and otherwise that of the default
+ * scores. In a higher tier, one point of a gradual score, such as a node's load, would overrule them.
  */
 final class ScoreWeights {
   private static final long PACKING = 1_000;
+  /** The excess is worth more than all default scores, so a custom plugin's 100 points beat the 100 of packing and do not tie with them. */
+  private static final long BESIDE_PACKING = 1_010;
   private static final long PREFERENCE = 10_000;
 
   private final ScorePlugin[] plugins;
   private final long[] configured;
-  private final boolean packs;
+  private final @Nullable PackingScore packing;
 
   ScoreWeights(ScorePlugin[] plugins, List<Integer> weights) {
     this.plugins = plugins;
     this.configured = weights.stream().mapToLong(Integer::longValue).toArray();
-    this.packs = Arrays.stream(plugins).anyMatch(PackingScore.class::isInstance);
+    this.packing = Arrays.stream(plugins).filter(PackingScore.class::isInstance).map(PackingScore.class::cast).findFirst().orElse(null);
   }
 
   boolean packs() {
-    return packs;
+    return packing != null;
   }
 
   /** Returns the weights by the plugin's index. The caller must not change them. */
-  long[] of(PodInfo pod) {
-    if (!packs) {
+  long[] of(CycleState state, PodInfo pod) {
+    if (packing == null) {
       return configured;
     }
     long[] tiered = new long[plugins.length];
-    Arrays.setAll(tiered, i -> configured[i] * tier(plugins[i], pod));
+    Arrays.setAll(tiered, i -> configured[i] * tier(plugins[i], packing, state, pod));
     return tiered;
   }
 
-  private static long tier(ScorePlugin plugin, PodInfo pod) {
+  private static long tier(ScorePlugin plugin, PackingScore packing, CycleState state, PodInfo pod) {
+    if (BuiltInPlugin.isCustom(plugin)) {
+      return packing.takesGpus(state, pod) ? BESIDE_PACKING : 1;
+    }
     if (plugin instanceof PackingScore) {
       return PACKING;
     }
