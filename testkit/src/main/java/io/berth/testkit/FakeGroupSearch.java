@@ -14,6 +14,7 @@ import io.berth.services.internal.gangs.PodGroupIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -39,6 +40,17 @@ record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
     }
     List<String> used = group.placed().stream().map(PodInfo::nodeName).toList();
     return placements.stream().filter(placement -> !placement.nodes().isEmpty() && placement.nodes().containsAll(used)).toList();
+  }
+
+  /** A fake has no weights, so it compares no scores. */
+  @Override
+  public boolean scoresEqualCosts(PodInfo member) {
+    return false;
+  }
+
+  @Override
+  public OptionalLong score(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members) {
+    return OptionalLong.empty();
   }
 
   /** Names no rejectors, since a fake has no scheduling queue that would ask their hints. */

@@ -257,6 +257,13 @@ final class Engine {
     return Optional.ofNullable(pod == null || groupCycle == null ? null : groupCycle.explain(pod));
   }
 
+  List<Explanation.PlacementExplanation> explainPlacements(String podKey) {
+    guard().checkThread("Scheduler.explainPlacements");
+    refuseWhileOccupied();
+    PodInfo pod = parts.pods().get(podKey);
+    return pod == null || groupCycle == null ? List.of() : groupCycle.explainPlacements(pod);
+  }
+
   Set<String> profilesThatEvaluateResizes() {
     if (!parts.featureGates().enabled(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING_SCHEDULER_PREEMPTION)) {
       return Set.of();

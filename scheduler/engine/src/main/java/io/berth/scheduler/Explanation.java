@@ -3,6 +3,7 @@ package io.berth.scheduler;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public record Explanation(
   public record Verdict(String plugin, Status status) {}
 
   /**
-   * One plugin's score of one node.
+   * One plugin's score of one node or placement.
    *
    * @param plugin the plugin's name
    * @param raw as the plugin gave it
@@ -47,6 +48,49 @@ public record Explanation(
     /** What it adds to the node's total. */
     public long weighted() {
       return normalized * weight;
+    }
+
+    /** Returns a text such as {@code TaintToleration 100 x 3 = 300}. */
+    @Override
+    public String toString() {
+      return plugin + " " + normalized + (weight == 1 ? "" : " x " + weight + " = " + weighted());
+    }
+  }
+
+  /**
+   * One placement of a pod group, as {@link Scheduler#explainPlacements} returns it.
+   *
+   * @param name such as {@code rack=a}
+   * @param members the number of members that the search has placed there; 0 if the group does not fit
+   * @param nodePreference the points that the members lose there for {@code PreferNoSchedule} taints and preferred node affinity, as a
+   *     number up to 0. It decides before the scores, and is always 0 unless the profile packs
+   * @param scores those of the plugins, and the scheduler's own: {@code PodGroupPodsCount} for the number of members, and {@code Fullness}
+   *     for the extended resources in use. Empty if the group does not fit
+   */
+  public record PlacementExplanation(String name, int members, long nodePreference, List<Score> scores) {
+    /** Copies the list. */
+    public PlacementExplanation {
+      scores = List.copyOf(scores);
+    }
+
+    /** Returns whether the group fits. */
+    public boolean fits() {
+      return members > 0;
+    }
+
+    /** Returns the sum of the weighted scores. */
+    public long total() {
+      return scores.stream().mapToLong(Score::weighted).sum();
+    }
+
+    /** Returns the line of {@code berth simulate --explain}. */
+    @Override
+    public String toString() {
+      if (!fits()) {
+        return "placement " + name + ": does not fit";
+      }
+      return "placement " + name + ": fits " + members + (nodePreference == 0 ? "" : ", node preferences " + nodePreference) + ", score "
+          + total() + scores.stream().map(Score::toString).collect(Collectors.joining(", ", " (", ")"));
     }
   }
 

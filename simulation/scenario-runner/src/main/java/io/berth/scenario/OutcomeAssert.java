@@ -11,7 +11,7 @@ import org.assertj.core.api.AbstractAssert;
 
 /**
  * Asserts on an {@link Outcome}, in each run of the scenario. A failure says what the pod's state is, what every plugin says of it on every
- * node, in which order of things it came to that, and what had happened.
+ * node, the scores of nodes and placements, in which order of things it came to that, and what had happened.
  */
 public final class OutcomeAssert extends AbstractAssert<OutcomeAssert, Outcome> {
   OutcomeAssert(Outcome actual) {
@@ -126,7 +126,7 @@ public final class OutcomeAssert extends AbstractAssert<OutcomeAssert, Outcome> 
     if (actual.sights().size() > 1) {
       text.append("\nin         ").append(sight.order());
     }
-    sight.verdicts().forEach(verdict -> text.append("\n  ").append(verdict));
+    sight.explanation().forEach(verdict -> text.append("\n  ").append(verdict));
     return text.append("\nwhat happened:\n").append(sight.story()).toString();
   }
 }

@@ -150,7 +150,8 @@ public final class Replay {
     @Override
     public void ends(Pod pod) {
       String key = KnownCluster.key(pod);
-      sights.put(key, Sight.of(world, "the recorded order", key, ""));
+      Sight sight = Sight.of(world, "the recorded order", key, "");
+      sights.put(key, sight.node().equals(recorded.get(key)) ? sight : sight.withDetailsKept());
     }
 
     ReplayOutcome outcome() {

@@ -364,7 +364,7 @@ public final class Scenario {
     playInEachOrder((order, stage) -> {
       stage.create(object);
       stage.world().advance(Duration.ZERO);
-      sights.add(Sight.of(stage.world(), order, key));
+      sights.add(Sight.of(stage.world(), order, key).withDetailsKept());
     });
     return new Outcome(key, sights);
   }

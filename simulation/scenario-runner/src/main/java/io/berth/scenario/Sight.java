@@ -11,6 +11,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param removed the names of the pods that the scheduler has evicted or deleted so far, in order
  * @param verdicts why it is held and why its last attempt failed, if it is held; then what the plugins say of it on each node, for people
  * @param story what has happened so far
+ * @param details further lines for a failure's message: the scores of its gang's placements, and the verdicts and scores of each node if
+ *     the pod has one. They are computed on demand, since that calls the plugins, and are empty once the run has moved on
  */
 public record Sight(
     String order,
@@ -29,7 +34,8 @@ public record Sight(
     @Nullable PendingPod waiting,
     List<String> removed,
     List<String> verdicts,
-    String story) {
+    String story,
+    Supplier<List<String>> details) {
   private static final String LAST_ATTEMPT = "last attempt: ";
 
   /** Copies the lists. */
@@ -61,16 +67,32 @@ public record Sight(
       verdicts.add("no profile serves its schedulerName, " + pod.getSpec().getSchedulerName() + "; give the pod one of "
           + world.profiles().stream().map(Profile::schedulerName).toList());
     }
+    boolean isPlaced = pod != null && !RestInvariants.nodeName(pod).isEmpty();
+    long told = world.story().length();
     return new Sight(
         order,
         pod,
         waiting.orElse(null),
         world.removed(),
         verdicts,
-        story);
+        story,
+        () -> scheduler != null && scheduler.equals(world.scheduler()) && world.story().length() == told
+            ? details(scheduler, key, isPlaced)
+            : List.of());
   }
 
-  /** What every plugin says of a pod that waits, on each node. */
+  /** A refused explanation must not hide the failure that it is for. */
+  private static List<String> details(Scheduler scheduler, String key, boolean isPlaced) {
+    try {
+      List<String> lines = new ArrayList<>(isPlaced ? verdicts(scheduler, key) : List.of());
+      scheduler.explainPlacements(key).forEach(placement -> lines.add(placement.toString()));
+      return lines;
+    } catch (IllegalStateException refused) {
+      return List.of("no scores: " + refused.getMessage());
+    }
+  }
+
+  /** What every plugin says of a pod, on each node. */
   private static List<String> verdicts(@Nullable Scheduler scheduler, String key) {
     List<String> lines = new ArrayList<>();
     Optional<Explanation> explanation = scheduler == null ? Optional.empty() : scheduler.explain(key);
@@ -85,10 +107,15 @@ public record Sight(
                     .filter(verdict -> !verdict.status().isSuccess() && !verdict.status().isSkip())
                     .map(verdict -> verdict.plugin() + ": " + verdict.status().message())
                     .toList();
-            lines.add(node.nodeName() + ": " + (objections.isEmpty() ? "fits" : String.join("; ", objections)));
+            lines.add(node.nodeName() + ": " + (objections.isEmpty() ? "fits" + scores(node) : String.join("; ", objections)));
           }
         });
     return lines;
+  }
+
+  private static String scores(Explanation.NodeExplanation node) {
+    return node.scores().isEmpty() ? ""
+        : ", score " + node.total() + node.scores().stream().map(Explanation.Score::toString).collect(Collectors.joining(", ", " (", ")"));
   }
 
   /** The node that the pod is on, empty when it is on none. */
@@ -122,7 +149,18 @@ public record Sight(
   }
 
   Sight withStory(String told) {
-    return new Sight(order, object, waiting, removed, verdicts, told);
+    return new Sight(order, object, waiting, removed, verdicts, told, details);
+  }
+
+  /** Computes the details now, for assertions after the end of the run. */
+  Sight withDetailsKept() {
+    List<String> kept = details.get();
+    return new Sight(order, object, waiting, removed, verdicts, story, () -> kept);
+  }
+
+  /** Returns the verdicts and the details. */
+  List<String> explanation() {
+    return Stream.concat(verdicts.stream(), details.get().stream()).toList();
   }
 
   /** The state of the pod in one line. */

@@ -1,10 +1,12 @@
 package io.berth.queues.internal.search;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.Placement;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.victims.Avoidance;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -43,6 +45,11 @@ record AvoidingTrials(Trials trials, Avoidance avoidance) implements Trials {
   @Override
   public List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost) {
     return unlessRejected(trials.placeAnywhere(ending(victims), node -> rejects(node) ? LAST : nodeCost.applyAsLong(node)));
+  }
+
+  @Override
+  public OptionalLong score(Placement placement, List<PodInfo> proposed, List<PodInfo> victims) {
+    return trials.score(placement, proposed, ending(victims));
   }
 
   @Override

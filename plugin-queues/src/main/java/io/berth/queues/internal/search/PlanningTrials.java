@@ -9,6 +9,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Planning;
+import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.queues.internal.accounting.SchedulerQueues;
@@ -19,6 +20,7 @@ import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.StartCheck;
+import io.berth.services.internal.room.TrialBudget;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.UndecidedNodes;
@@ -26,6 +28,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -254,6 +257,15 @@ public final class PlanningTrials implements Trials {
       return fit.status().isSuccess() ? fit.placed() : List.of();
     }
     return job.placeIn(handle, seen, nodeCost);
+  }
+
+  /** Costs no steps, so that scores cannot end the search for cheaper victims. It runs once for a choice that has cost its own steps. */
+  @Override
+  public OptionalLong score(Placement placement, List<PodInfo> proposed, List<PodInfo> victims) {
+    return job.gang() instanceof IndexedGroup gang
+        ? withoutLeavingPods().without(victims).chargedTo(TrialBudget.UNLIMITED).trial(handle,
+            trial -> gang.score(trial, placement, proposed))
+        : OptionalLong.empty();
   }
 
   private TrialView withoutLeavingPods() {

@@ -1,10 +1,12 @@
 package io.berth.queues.internal.search;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.Placement;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.TrialView;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -44,6 +46,11 @@ public interface Trials {
 
   /** Returns the job's pods on the cheapest nodes that fit them without the victims, or none. The result has yet to be confirmed. */
   List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost);
+
+  /** Returns the score of a gang's placement with its members on the proposed nodes and without the victims, if it has one. */
+  default OptionalLong score(Placement placement, List<PodInfo> proposed, List<PodInfo> victims) {
+    return OptionalLong.empty();
+  }
 
   /** Returns the filters that have refused so far. */
   RefusingPlugins refusers();

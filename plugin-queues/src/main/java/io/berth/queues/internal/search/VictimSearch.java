@@ -6,6 +6,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.formats.MinResources;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -45,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Rule out a hopeless job, which would lack room even if all units left.
  *   <li>Find an allowed choice on a {@link NodeTable}, in each topology domain, and spare each victim that it does not need.
- *   <li>Improve that choice while the {@link StepBudget} lasts.
+ *   <li>Improve that choice while the {@link StepBudget} lasts. Among equally cheap domains, {@link PlacementTies} decides.
  *   <li>Confirm it in a trial with all plugins.
  * </ol>
  *
@@ -71,6 +73,7 @@ public final class VictimSearch {
   private final Offer offer;
   private final List<JobNeeds.Kind> kinds;
   private final List<List<NodeInfo>> domains;
+  private final PlacementTies ties;
   /** Choices that made room on a table, and that the rule or a trial has refused once the job had its nodes. */
   private final List<Choice> refused = new ArrayList<>();
   private boolean gaveUp;
@@ -92,7 +95,10 @@ public final class VictimSearch {
     steps.read(inventory.handle.room().reservations().size());
     offer = new Offer(inventory, units, rule, new JobNeeds(inventory, job, units, trials), steps);
     kinds = Surcharges.withinLimits(offer.needs.kindsOf(job.core()), offer, steps);
-    domains = findDomains();
+    PodGroupState gang = job.gang();
+    List<Placement> placements = gang == null || job.isResize() ? List.of() : inventory.handle.planning().trial(gang::placements);
+    domains = findDomains(placements);
+    ties = new PlacementTies(job, placements, trials);
   }
 
   /** Returns the cheapest choice that it finds among the units, if possible without the {@link AvoidedNodes}. It changes nothing. */
@@ -262,16 +268,15 @@ public final class VictimSearch {
         .map(node -> node.labels().get(term.topologyKey())).distinct().limit(2).count() > 1;
   }
 
-  private List<List<NodeInfo>> findDomains() {
+  private List<List<NodeInfo>> findDomains(List<Placement> placements) {
     Snapshot snapshot = inventory.snapshot;
-    PodGroupState gang = job.gang();
     if (job.isResize()) {
       return List.of(nodesOf(job.core()));
     }
-    if (gang == null) {
+    if (job.gang() == null) {
       return List.of(inOrderOfUse(snapshot.nodes().stream()));
     }
-    return inventory.handle.planning().trial(gang::placements).stream()
+    return placements.stream()
         .map(placement -> inOrderOfUse(placement.nodes().stream().flatMap(name -> Stream.ofNullable(snapshot.node(name))))).toList();
   }
 
@@ -328,9 +333,10 @@ public final class VictimSearch {
     StepBudget forTables = steps.mostOfRest();
     List<DomainSearch> searches = new ArrayList<>();
     among.forEach(nodes -> searches.add(new DomainSearch(offer, members, nodes, filters, forTables)));
+    Map<DomainSearch, VictimPrice> guesses = new HashMap<>();
     if (searches.size() > 1) {
       searches.removeIf(DomainSearch::isHopeless);
-      Map<DomainSearch, VictimPrice> guesses = searches.stream().collect(Collectors.toMap(search -> search, DomainSearch::guessPrice));
+      searches.forEach(search -> guesses.put(search, search.guessPrice()));
       searches.sort(Comparator.comparing(search -> requireNonNull(guesses.get(search))));
     }
     StepBudget forComparing = steps.quarterOfRest();
@@ -338,7 +344,8 @@ public final class VictimSearch {
     for (DomainSearch search : searches) {
       search.findAllowedChoice();
       found |= search.best() != null;
-      if (found ? forComparing.isSpent() : forTables.isSpent()) {
+      boolean mayTie = ties.areScored() && Objects.equals(guesses.get(search), guesses.get(searches.getFirst()));
+      if ((found && !mayTie) ? forComparing.isSpent() : forTables.isSpent()) {
         break;
       }
     }
@@ -347,7 +354,7 @@ public final class VictimSearch {
     searches.forEach(search -> search.improve(forImproving));
     gaveUp |= searches.stream().anyMatch(DomainSearch::hasGivenUp);
     searches.stream().flatMap(DomainSearch::refusedChoices).forEach(refused::add);
-    return searches.stream().flatMap(search -> Stream.ofNullable(search.best())).min(Choice.CHEAPEST_FIRST).orElse(null);
+    return ties.bestOf(searches.stream().flatMap(search -> Stream.ofNullable(search.best())).toList());
   }
 
   private @Nullable Choice confirm(@Nullable Choice choice) {

@@ -35,6 +35,11 @@ public final class Story {
     return String.format(Locale.ROOT, "%4d.%03d  ", millis / 1000, millis % 1000);
   }
 
+  /** Returns the number of lines so far, with those that have gone. */
+  public long length() {
+    return dropped + lines.size();
+  }
+
   /** All lines that are left. */
   public List<String> lines() {
     return List.copyOf(lines);

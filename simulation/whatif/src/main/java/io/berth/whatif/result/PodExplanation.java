@@ -11,4 +11,7 @@ public interface PodExplanation {
 
   /** Returns the causes behind the rejections, such as the pod that takes a port, by the node's name. */
   Map<String, List<String>> causes();
+
+  /** Returns the placements of the pod's gang with their scores, the best first; empty unless it has several. */
+  List<Explanation.PlacementExplanation> placements();
 }

@@ -173,6 +173,19 @@ final class GangCommandsTest {
   }
 
   @Test
+  void anExplanationOfAPlacedGangScoresEachPlacement() {
+    String input = node("a0", "a", 1) + node("b0", "b", 4) + node("c0", "c", 2) + gang(2, 2, true);
+
+    assertThat(simulate(input, GATES, "--explain", "deployment/train").findValue("placementScores").findValuesAsString("placement"))
+        .containsExactly("topology.kubernetes.io/zone=c", "topology.kubernetes.io/zone=b", "topology.kubernetes.io/zone=a");
+    assertThat(Ran.withStdin(input, "simulate", "-", GATES, "--explain", "deployment/train").out()).contains("""
+          placement topology.kubernetes.io/zone=c: fits 2, score 200 (NodeResourcesFit 100, PodGroupPodsCount 100)
+          placement topology.kubernetes.io/zone=b: fits 2, score 150 (NodeResourcesFit 50, PodGroupPodsCount 100)
+          placement topology.kubernetes.io/zone=a: does not fit
+        """);
+  }
+
+  @Test
   void anExplanationNamesTheBestDomainAndTheNextMember() {
     assertThat(simulate(node("a0", "a", 1) + node("b0", "b", 2) + gang(3, 3, true), GATES, "--explain", "deployment/train")
         .findValue("gang").asString()).contains("only 2 fit in topology.kubernetes.io/zone=b (the best of 2 domains); pod train-",

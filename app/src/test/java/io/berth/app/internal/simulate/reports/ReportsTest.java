@@ -51,7 +51,8 @@ class ReportsTest {
         AFTER,
         Devices.NONE,
         Devices.NONE,
-        explanations.stream().map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of(), WaitReason.NONE, ""))
+        explanations.stream()
+            .map(explanation -> new Explained(explanation, Map.of(), "", Map.of(), List.of(), WaitReason.NONE, "", List.of()))
             .toList(),
         List.of("be warned"),
         ControllerReport.EMPTY, true, Map.of());

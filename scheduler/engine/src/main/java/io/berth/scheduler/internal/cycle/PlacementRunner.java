@@ -7,6 +7,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PlacementFeasiblePlugin;
@@ -15,9 +16,11 @@ import io.berth.framework.podgroup.PlacementScorePlugin;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.resource.ResourceName;
+import io.berth.scheduler.Explanation.Score;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import io.berth.scheduler.internal.runtime.ProfilePlugins;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,7 +31,7 @@ import java.util.stream.Stream;
  * <p>Source: pkg/scheduler/algorithm_podgroup.go and the plugins TopologyPlacementGenerator and PodGroupPodsCount, v1.38.0-rc.0.
  */
 final class PlacementRunner {
-  static final long MAX_SCORE = 100;
+  private static final long MAX_SCORE = 100;
   private static final int MIN_PERCENTAGE = 5;
 
   private final ProfilePlugins profile;
@@ -82,19 +85,38 @@ final class PlacementRunner {
     return Status.SUCCESS;
   }
 
-  /** Returns the score without the part for the number of members, which depends on the other placements. */
-  long score(PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
-    long total = group.putsCoreFirst() ? fullness(domain, placed, snapshot) : 0;
+  /** Returns whether scores also choose among placements that cost the same. The built-in scores alone are not worth those trials. */
+  boolean scoresEqualCosts() {
+    return scorers.stream().anyMatch(BuiltInPlugin::isCustom);
+  }
+
+  /** Returns the scores without {@link #podsCount}, which depends on the other placements. */
+  List<Score> scores(PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
+    List<Score> scores = new ArrayList<>();
+    if (group.putsCoreFirst()) {
+      long fullness = fullness(domain, placed, snapshot);
+      scores.add(new Score("Fullness", fullness, fullness, 1));
+    }
     for (PlacementScorePlugin plugin : scorers) {
-      total += profile.weight(plugin) * call(plugin, () -> {
+      long given = call(plugin, () -> {
         long score = plugin.scorePlacement(group, domain.asPlacement(), placed, snapshot);
         if (score < 0 || score > MAX_SCORE) {
           throw new IllegalStateException("the score " + score + " is not between 0 and " + MAX_SCORE);
         }
         return score;
       });
+      scores.add(new Score(plugin.name(), given, given, profile.weight(plugin)));
     }
-    return total;
+    return scores;
+  }
+
+  /** Returns the score for a number of members, given the most that any placement has. */
+  static Score podsCount(long members, long most) {
+    return new Score("PodGroupPodsCount", members, most == 0 ? 0 : MAX_SCORE * members / most, 1);
+  }
+
+  static long total(List<Score> scores) {
+    return scores.stream().mapToLong(Score::weighted).sum();
   }
 
   /** MostAllocated over the whole placement for the members' extended resources, such as GPUs. NodeResourcesFit omits them by default. */

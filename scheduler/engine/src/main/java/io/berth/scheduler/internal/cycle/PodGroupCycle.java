@@ -21,6 +21,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.Explanation.PlacementExplanation;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.QueuedPod;
 import io.berth.scheduler.internal.queue.Rejection;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -338,6 +340,45 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     }
     String tooFew = "only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit";
     return new PodGroupFit(Status.unschedulable(tooFew), fit.placed(), fit.placement());
+  }
+
+  @Override
+  public boolean scoresEqualCosts(PodInfo member) {
+    return new PlacementRunner(profileOf(member).plugins()).scoresEqualCosts();
+  }
+
+  @Override
+  public OptionalLong score(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members) {
+    SearchTrial own = own(trial);
+    int mark = own.mark();
+    try {
+      members.forEach(own::remove); // as in a search, their own nominations do not count
+      if (!members.stream().allMatch(member -> own.place(member, member.nodeName()).isSuccess())) {
+        return OptionalLong.empty();
+      }
+      var runner = new PlacementRunner(profileOf(members.get(0)).plugins());
+      return OptionalLong
+          .of(PlacementRunner.total(runner.scores(group.root(), cluster(own).intersect(placement), members, own.snapshot())));
+    } catch (PluginFailedException reported) {
+      return OptionalLong.empty();
+    } finally {
+      own.rollBackTo(mark);
+    }
+  }
+
+  /** Compares the placements for the pending members of the pod's group, or for all its members if the pod has a node. Leaves no trace. */
+  public List<PlacementExplanation> explainPlacements(PodInfo pod) {
+    IndexedGroup group = parts.index.of(pod);
+    if (group == null) {
+      return List.of();
+    }
+    boolean isPending = parts.index.isPending(pod);
+    List<PodInfo> members = Stream.concat(isPending ? Stream.empty() : group.placed().stream(), group.pending().stream())
+        .filter(member -> parts.profiles.containsKey(member.schedulerName())).map(member -> member.withNodeName("")).toList();
+    return members.isEmpty() ? List.of() : parts.trials.groupTrial(trial -> {
+      var search = new PodGroupSearch(trial, group, members, settings(trial, new NodeFinder(100, null), new Random(0), Map.of(), null));
+      return (isPending ? search : search.anew()).explainPlacements();
+    });
   }
 
   /** Returns what a cycle would find for all pending members of the pod's group, or {@code null} if it has none. Leaves no trace. */

@@ -10,12 +10,15 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.Explanation.PlacementExplanation;
+import io.berth.scheduler.Explanation.Score;
 import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.TrialBudget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -27,6 +30,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +70,10 @@ final class PodGroupSearch {
   /** False if the caller prices or ranks the nodes, as a preemption does. A preference must not cost more victims. */
   private boolean comparesPreferences;
   private String rootPlacement = "";
+  /** If the search is for an explanation, the root's placements in its latest choice; otherwise {@code null}. */
+  private @Nullable List<PlacementExplanation> compared;
+  /** True if the members include those that have nodes, so that none counts as placed. */
+  private boolean startsAnew;
 
   /** The number of domains among which the present one is tried. */
   private int alternatives = 1;
@@ -84,7 +92,7 @@ final class PodGroupSearch {
    *
    * @param cluster the domain of all nodes
    * @param preferredNodes by UID, the node that a member tries first
-   * @param nodeCost if present, it replaces all scores, and the search ends with the minimum
+   * @param nodeCost if present, the cheapest nodes win, and the search ends with the minimum. Only placement scores may break a tie
    */
   record Settings(
       Domain cluster,
@@ -111,7 +119,7 @@ final class PodGroupSearch {
   }
 
   /** A feasible placement, in which the members use a number of preferred domains. */
-  private record Candidate(Domain domain, List<MemberPlacer.Seat> seats, long spread, long score) {}
+  private record Candidate(Domain domain, List<MemberPlacer.Seat> seats, long spread, long cost, List<Score> scores) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
     if (members.isEmpty()) {
@@ -155,6 +163,19 @@ final class PodGroupSearch {
     } finally {
       trial.rollBackTo(mark);
     }
+  }
+
+  /** Ignores the places that the group has. The members must include the placed ones. */
+  PodGroupSearch anew() {
+    startsAnew = true;
+    return this;
+  }
+
+  /** Searches in all placements of the root, and returns them with the best first, or none if there is only one. */
+  List<PlacementExplanation> explainPlacements() {
+    compared = List.of();
+    run();
+    return requireNonNull(compared);
   }
 
   PodGroupSearch rankedBy(Function<Set<String>, Comparator<String>> ranking) {
@@ -213,6 +234,10 @@ final class PodGroupSearch {
 
   /** A Deployment's new revision first looks for a domain of its own, and then for room beside the other revisions. */
   private boolean runForRevisions() {
+    if (startsAnew) {
+      placer.countOnly(List.of());
+      return runPasses();
+    }
     Set<PodInfo> replaced = group.otherRevisions(members.get(0));
     placer.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
     boolean found = runPasses();
@@ -327,6 +352,10 @@ final class PodGroupSearch {
   }
 
   private boolean choose(PodGroupInfo node, List<Domain> domains, Predicate<Domain> step) {
+    boolean explains = compared != null && node.equals(root);
+    if (explains) {
+      compared = List.of(); // an earlier choice has failed
+    }
     if (domains.size() <= 1) {
       return !domains.isEmpty() && attempt(node, domains.get(0), step);
     }
@@ -337,7 +366,7 @@ final class PodGroupSearch {
       return true;
     }
     int mark = placer.size();
-    int enough = byCost ? domains.size() : PlacementRunner.enough(domains);
+    int enough = byCost || explains ? domains.size() : PlacementRunner.enough(domains);
     List<Domain> inOrder = new ArrayList<>(domains);
     if (enough < domains.size()) {
       Collections.rotate(inOrder, -settings.random.nextInt(domains.size()));
@@ -350,22 +379,38 @@ final class PodGroupSearch {
       Domain domain = inOrder.get(i);
       if (attempt(node, domain, step)) {
         List<MemberPlacer.Seat> seats = placer.since(mark);
+        List<Score> scores =
+            !byCost || placements.scoresEqualCosts() ? placements.scores(node, domain, pods(seats), trial.snapshot()) : List.of();
         feasible.add(byCost
-            ? new Candidate(domain, seats, 0, -placer.costOf(seats))
-            : new Candidate(domain, seats, preferredDomainsInUse(node, domain),
-                placements.score(node, domain, pods(seats), trial.snapshot())));
+            ? new Candidate(domain, seats, 0, placer.costOf(seats), scores)
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), 0, scores));
         placer.rollBackTo(mark);
       }
     }
     long before = node.count(placer::countIn);
     long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
-    ToLongFunction<Candidate> total =
-        it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
+    Function<Candidate, Score> podsCount = it -> PlacementRunner.podsCount(before + it.seats.size(), most);
+    ToLongFunction<Candidate> total = it -> PlacementRunner.total(it.scores) + (byCost ? 0 : podsCount.apply(it).weighted());
     int fewest = feasible.stream().mapToInt(candidate -> candidate.seats.size()).min().orElse(0);
     ToLongFunction<Candidate> preference = it -> comparesPreferences ? preferences.ofBest(fewest, pods(it.seats)) : 0;
-    Comparator<Candidate> bestFirst = Comparator.comparingLong(Candidate::spread)
+    Comparator<Candidate> bestFirst = Comparator.comparingLong(Candidate::cost).thenComparingLong(Candidate::spread)
         .thenComparing(Comparator.comparingLong(preference).thenComparingLong(total).reversed());
-    return feasible.stream().sorted(bestFirst).anyMatch(best -> attempt(node, best.domain, domain -> placer.replay(best.seats)));
+    feasible.sort(bestFirst);
+    if (explains) {
+      compared = explanations(domains, feasible, preference, podsCount);
+    }
+    return feasible.stream().anyMatch(best -> attempt(node, best.domain, domain -> placer.replay(best.seats)));
+  }
+
+  private static List<PlacementExplanation> explanations(
+      List<Domain> all, List<Candidate> feasible, ToLongFunction<Candidate> preference, Function<Candidate, Score> podsCount) {
+    Map<Domain, PlacementExplanation> byDomain = new LinkedHashMap<>();
+    for (Candidate it : feasible) {
+      List<Score> scores = Stream.concat(it.scores.stream(), Stream.of(podsCount.apply(it))).toList();
+      byDomain.put(it.domain, new PlacementExplanation(it.domain.name, it.seats.size(), preference.applyAsLong(it), scores));
+    }
+    all.forEach(domain -> byDomain.putIfAbsent(domain, new PlacementExplanation(domain.name, 0, 0, List.of())));
+    return List.copyOf(byDomain.values());
   }
 
   private boolean attempt(PodGroupInfo node, Domain domain, Predicate<Domain> step) {

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -607,6 +608,16 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   @Override
   public List<Placement> placements(Trial trial) {
     return index.searcher().placements(this, trial);
+  }
+
+  /** Returns {@link PodGroupIndex.Searcher#scoresEqualCosts}. */
+  public boolean scoresEqualCosts(PodInfo member) {
+    return index.searcher().scoresEqualCosts(member);
+  }
+
+  /** Returns {@link PodGroupIndex.Searcher#score}, and leaves the trial as it was. */
+  public OptionalLong score(Trial trial, Placement placement, List<PodInfo> candidates) {
+    return index.searcher().score(this, trial, placement, candidates);
   }
 
   /** Returns {@link PodGroupSource#stalenessGracePeriodOf}. If the source fails, the gang is not evicted. */

@@ -42,6 +42,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -109,6 +110,12 @@ public final class PodGroupIndex implements PodGroups {
 
     /** Returns the placements of the group's root. */
     List<Placement> placements(IndexedGroup group, Trial trial);
+
+    /** Returns whether the member's profile lets scores choose among placements that cost the same. */
+    boolean scoresEqualCosts(PodInfo member);
+
+    /** Returns the score of a placement with the members on the nodes that they name; none if they do not fit, or a plugin fails. */
+    OptionalLong score(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members);
   }
 
   /**

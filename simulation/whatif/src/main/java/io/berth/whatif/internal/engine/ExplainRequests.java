@@ -99,7 +99,8 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
     String caveat = reason.isPresent() && !real.isEmpty() ? NOT_IN_A_DUMP : "";
     return explanation.stream()
         .map(verdicts -> new Explained(verdicts, world.explanations().explainRejections(key), real, job(verdicts.pod().pod()),
-            VolumeTies.sentences(verdicts.pod().pod(), world.cluster()), reason.orElse(WaitReason.NONE), caveat));
+            VolumeTies.sentences(verdicts.pod().pod(), world.cluster()), reason.orElse(WaitReason.NONE), caveat,
+            world.explanations().explainPlacements(key)));
   }
 
   private boolean hasEnded(String key) {

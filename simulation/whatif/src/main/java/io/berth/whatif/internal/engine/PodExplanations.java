@@ -31,6 +31,10 @@ public final class PodExplanations {
     return assembly.scheduler().explainRejections(key);
   }
 
+  List<Explanation.PlacementExplanation> explainPlacements(String key) {
+    return assembly.scheduler().explainPlacements(key);
+  }
+
   /** Returns the scores of the nodes that fit a pending pod. */
   public Optional<NodeRanking> rank(String key) {
     return assembly.scheduler().rank(key);

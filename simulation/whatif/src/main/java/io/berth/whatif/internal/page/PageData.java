@@ -3,7 +3,7 @@ package io.berth.whatif.internal.page;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.gpus.GpuNames;
-import io.berth.whatif.internal.report.ExplanationText;
+import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.timeline.AmountText;
 import io.berth.whatif.internal.timeline.DeviceFacts;
 import io.berth.whatif.internal.timeline.Eviction;
@@ -317,7 +317,8 @@ final class PageData {
     json.key("verdicts").open('[');
     explanations.texts.verdictSets.values().forEach(json::numbers);
     json.close(']').key("scores").open('[');
-    explanations.texts.scoreSets.values().forEach(set -> json.numbers(set.stream().map(ExplanationText::score).map(texts::of).toList()));
+    explanations.texts.scoreSets.values()
+        .forEach(set -> json.numbers(set.stream().map(Explanation.Score::toString).map(texts::of).toList()));
     json.close(']').key("lines").open('[');
     explanations.texts.lineSets.values().forEach(lines -> json.numbers(lines.stream().map(texts::of).toList()));
     json.close(']');

@@ -19,7 +19,7 @@ import java.util.Map;
  */
 public record Explained(
     Explanation explanation, Map<String, List<String>> causes, String clusterMessage, Map<String, String> job, List<String> volumes,
-    WaitReason reason, String caveat)
+    WaitReason reason, String caveat, List<Explanation.PlacementExplanation> placements)
     implements
       PodExplanation {
 

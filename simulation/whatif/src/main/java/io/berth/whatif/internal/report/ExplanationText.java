@@ -41,6 +41,7 @@ public final class ExplanationText {
     if (e.nodeName() == null && e.nodes().stream().flatMap(node -> node.verdicts().stream()).anyMatch(ExplanationText::isError)) {
       out.append("  A plugin's error on one node ends the attempt, even if the pod fits on another node.\n");
     }
+    explained.placements().forEach(placement -> out.append("  ").append(ControlCharacters.escapeLine(placement.toString())).append('\n'));
     var nodes = new ArrayList<>(e.nodes());
     nodes.sort(Comparator.comparing((NodeExplanation n) -> !n.fits()).thenComparing(n -> -n.total()));
     nodes.forEach(n -> node(out, n, e.nodeName(), explained.causesOn(n)));
@@ -69,7 +70,7 @@ public final class ExplanationText {
       out.append("    filters: ").append(verdicts(filters)).append('\n');
     }
     if (!node.scores().isEmpty()) {
-      out.append("    scores: ").append(node.scores().stream().map(ExplanationText::score).collect(Collectors.joining(", "))).append('\n');
+      out.append("    scores: ").append(node.scores().stream().map(Score::toString).collect(Collectors.joining(", "))).append('\n');
     }
     scoreLines(node).forEach(line -> out.append("    ").append(line).append('\n'));
   }
@@ -106,9 +107,5 @@ public final class ExplanationText {
 
   private static boolean isError(Verdict verdict) {
     return verdict.status().code() == Code.ERROR;
-  }
-
-  public static String score(Score s) {
-    return s.plugin() + " " + s.normalized() + (s.weight() == 1 ? "" : " x " + s.weight() + " = " + s.weighted());
   }
 }

@@ -141,11 +141,23 @@ public final class ReportTree {
         "job", explained.job(),
         "volumes", explained.volumes(),
         "preFilter", e.preFilter().stream().map(ReportTree::verdict).toList(),
+        "placementScores", explained.placements().stream().map(ReportTree::placement).toList(),
         "nodes", e.nodes().stream().map(node -> node(node, explained.causesOn(node))).toList()));
     tree.remove("caveat", "");
     tree.remove("job", Map.of());
     tree.remove("volumes", List.of());
+    tree.remove("placementScores", List.of());
     return tree;
+  }
+
+  private static Map<String, Object> placement(Explanation.PlacementExplanation placement) {
+    return map(
+        "placement", placement.name(),
+        "fits", placement.fits(),
+        "members", placement.members(),
+        "nodePreference", placement.nodePreference(),
+        "scores", placement.scores().stream().map(ReportTree::score).toList(),
+        "total", placement.total());
   }
 
   private static Map<String, Object> node(Explanation.NodeExplanation n, List<String> causes) {
