@@ -154,6 +154,11 @@ public final class GpuPacking {
     }
 
     @Override
+    public void rankOnlyByHarm(CycleState state, PodInfo pod) {
+      scorer(state, pod).rankOnlyByHarm();
+    }
+
+    @Override
     public String explainScore(CycleState state, PodInfo pod, NodeInfo node) {
       return scorer(state, pod).explain(node);
     }

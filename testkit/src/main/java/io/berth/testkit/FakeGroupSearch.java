@@ -44,7 +44,7 @@ record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
 
   /** A fake has no weights, so it compares no scores. */
   @Override
-  public boolean scoresEqualCosts(PodInfo member) {
+  public boolean hasCustomScores(PodInfo member) {
     return false;
   }
 

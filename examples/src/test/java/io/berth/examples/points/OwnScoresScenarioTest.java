@@ -16,6 +16,7 @@ import io.berth.scenario.Outcome;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -75,9 +76,41 @@ final class OwnScoresScenarioTest {
   }
 
   @Test
+  void aSmallWeightMovesAPodWithoutGpusAmongNodesThatAreUnequallyFull() {
+    assertThat(gpuCluster(server("a", 8), server("b", 8)).using(new Lead("Lead", 30))
+        .running(job("a1").on("a"), job("a2").on("a"), job("b1").on("b")).schedule(pod("web").cpu("1"))).isOn("b");
+  }
+
+  @Test
+  void aPodWithoutGpusDoesNotTakeTheCpusThatFreeGpusNeed() {
+    assertThat(gpuCluster(server("a", 2), server("b", 8)).using(new Lead("Lead", 100)).running(job("a1").on("a"), job("b1").on("b"))
+        .schedule(pod("web").cpu("14"))).isOn("a");
+  }
+
+  @Test
+  void aPassingAssertionDoesNotCallThePluginsAgain() {
+    AtomicInteger calls = new AtomicInteger();
+    ScorePlugin counting = new ScorePlugin() {
+      @Override
+      public String name() {
+        return "Counting";
+      }
+
+      @Override
+      public long score(CycleState state, PodInfo pod, NodeInfo node) {
+        return calls.incrementAndGet();
+      }
+    };
+    Outcome outcome = Scenario.withNodes(server("a", 0), server("b", 0)).inThisOrderOnly().using(counting).schedule(pod("web"));
+
+    assertThat(outcome).isOnOneOf("a", "b");
+    assertThat(calls).hasValue(2);
+  }
+
+  @Test
   void aFailureForAPodOnAnotherNodeShowsVerdictsAndScores() {
     Scenario scenario = gpuCluster(server("a", 8), server("b", 8), server("c", 0)).using(new Lead("Lead", 10)).running(job("old").on("a"));
-    String[] lines = {"a: fits, score ", "GpuPacking 100 x 1000 = 100000", "Lead 10 x 1010 = 10100", "c: NodeResourcesFit: Insufficient"};
+    String[] lines = {"score of a: ", "GpuPacking 100 x 1000 = 100000", "Lead 10 x 1010 = 10100", "c: NodeResourcesFit: Insufficient"};
 
     assertThatThrownBy(() -> assertThat(scenario.schedule(job("new"))).isOn("b")).hasMessageContainingAll(lines);
     assertThatThrownBy(scenario.arrives(job("new")).then(stage -> assertThat(stage.pod("new")).isOn("b"))::run)

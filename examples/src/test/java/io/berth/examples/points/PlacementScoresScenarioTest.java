@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ final class PlacementScoresScenarioTest {
   private static final String GPU = "nvidia.com/gpu";
   private static final List<String> NODES = List.of("a1", "a2", "b1", "b2");
   private static final Duration SETTLE = Duration.ofMinutes(5);
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   /** Gives points only if the snapshot has the members in place of their victims. */
   private record CachedIn(String rack) implements PlacementScorePlugin {
@@ -92,6 +94,28 @@ final class PlacementScoresScenarioTest {
     expectTheGangIn(rack, scenario);
   }
 
+  /** At the gang's arrival, the victims in rack {@code a} lose 100.5 minutes with their grace period, so the limit is 115.55 minutes. */
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"guests, PT7S, b", "guests, PT14M, b", "guests, PT16M, a", "research, PT7S, b", "research, PT16M, a"})
+  void aScoreIsWorthOnlyALittleMoreLostWork(String queueOfVictims, Duration olderInB, String rack) {
+    Scenario scenario = racks("b");
+    Instant inA = START.minus(Duration.ofMinutes(95));
+    NODES.forEach(node -> scenario
+        .running(job("old-" + node, queueOfVictims).priority(10).startTime(node.startsWith("a") ? inA : inA.minus(olderInB)).on(node)));
+
+    expectTheGangIn(rack, scenario);
+  }
+
+  @Test
+  void withEqualScoresTheCheapestVictimsGo() {
+    Scenario scenario = racks("neither");
+    NODES.forEach(
+        node -> scenario.running(job("old-" + node, "guests").startTime(START.minusSeconds(node.startsWith("a") ? 7 : 0)).on(node)));
+
+    expectTheGangIn("b", scenario);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void aGangWithoutAQueuePreemptsInTheRackWithTheBestScore(String rack) {
@@ -99,7 +123,7 @@ final class PlacementScoresScenarioTest {
         Scenario.withNodes(nodes("switch")).inThisOrderOnly().using("TrainingRuns", TrainingRuns::new).using(new CachedIn(rack))
             .with(new ConfigMapBuilder().withNewMetadata().withNamespace("default").withName("train").endMetadata()
                 .addToData("workers", "2").build());
-    NODES.forEach(node -> scenario.running(pod("old-" + node).res(GPU, "8").on(node)));
+    NODES.forEach(node -> scenario.running(pod("old-" + node).res(GPU, "8").startTime(START.minusSeconds(NODES.indexOf(node))).on(node)));
 
     scenario.arrives(pod("w0").label("run", "train").res(GPU, "8").priority(50), pod("w1").label("run", "train").res(GPU, "8").priority(50))
         .after(SETTLE).then(stage -> assertThat(stage.pod("w0")).isOnOneOf(rack + "1", rack + "2")).run();

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Ranks the feasible placements of a group or subgroup. The score is multiplied by the plugin's weight and added to the engine's score
  * for the number of placed members. NodeResourcesFit prefers the fullest placement. For a gang of a queue, of KAI or of Volcano that has to
- * evict, scores choose only among the placements whose victims are equally cheap.
+ * evict, only custom scores count, among the placements whose victims are about equally cheap.
  *
  * <p>It is called on the scheduler's thread, also in trials, so it must be quick and have no side effects. After an exception, or a score
  * out of range, the attempt fails, and the group is tried again after its backoff; in a queue's search for victims, the placement only

@@ -218,7 +218,8 @@ public final class Scheduler implements AutoCloseable {
   /**
    * Returns the placements among which the pod's group would choose now, such as racks, with their scores and the best first. If the pod
    * has a node, the whole group is judged as if it had not been placed. Has the preconditions of {@link #explain}, and is empty if the pod
-   * is in no group, or if the group has only one placement. The placements of subgroups are not listed.
+   * is in no group, or if the group has only one placement. The placements of subgroups are not listed. It compares all placements,
+   * whereas a cycle in a large cluster may stop after some of them.
    */
   public List<Explanation.PlacementExplanation> explainPlacements(String podKey) {
     return engine.explainPlacements(podKey);

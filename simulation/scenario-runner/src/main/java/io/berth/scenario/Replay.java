@@ -150,8 +150,7 @@ public final class Replay {
     @Override
     public void ends(Pod pod) {
       String key = KnownCluster.key(pod);
-      Sight sight = Sight.of(world, "the recorded order", key, "");
-      sights.put(key, sight.node().equals(recorded.get(key)) ? sight : sight.withDetailsKept());
+      sights.put(key, Sight.of(world, "the recorded order", key, ""));
     }
 
     ReplayOutcome outcome() {

@@ -21,7 +21,7 @@ public final class ReplayAssert extends AbstractAssert<ReplayAssert, ReplayOutco
       if (sight != null && !sight.node().equals(node)) {
         StringBuilder text = new StringBuilder(pod).append(": was ").append(node.isEmpty() ? "nowhere" : "on " + node);
         text.append(", and ").append(sight.summary());
-        sight.explanation().forEach(verdict -> text.append("\n    ").append(verdict));
+        sight.verdicts().forEach(verdict -> text.append("\n    ").append(verdict));
         others.add(text.toString());
       }
     });

@@ -356,17 +356,39 @@ public final class Scenario {
     playInEachOrder((order, stage) -> {});
   }
 
-  /** The pod comes, and everything happens that follows at once; then the story ends. */
+  /**
+   * The pod comes, and everything happens that follows at once; then the story ends. If an assertion on the outcome fails, its run is
+   * played once more, to ask the plugins for their scores.
+   */
   public Outcome schedule(PodFixture pod) {
     Pod object = Stage.defaulted(pod);
     String key = KnownCluster.key(object);
     List<Sight> sights = new ArrayList<>();
     playInEachOrder((order, stage) -> {
-      stage.create(object);
-      stage.world().advance(Duration.ZERO);
-      sights.add(Sight.of(stage.world(), order, key).withDetailsKept());
+      Sight sight = sightAfterArrival(object, order, stage);
+      sights.add(sight.withDetails(() -> detailsOfRepetition(object, order, sight.story())));
     });
     return new Outcome(key, sights);
+  }
+
+  private static Sight sightAfterArrival(Pod pod, Order order, Stage stage) {
+    stage.create(pod);
+    stage.world().advance(Duration.ZERO);
+    return Sight.of(stage.world(), order, KnownCluster.key(pod));
+  }
+
+  /** An assertion comes after its world has closed. Asking the plugins before that would cost each passing test further calls. */
+  private List<String> detailsOfRepetition(Pod pod, Order order, String story) {
+    List<String> details = new ArrayList<>();
+    try {
+      play(order, (_, stage) -> {
+        Sight again = sightAfterArrival(pod, order, stage);
+        details.addAll(again.story().equals(story) ? again.details().get() : List.of("no scores, since a second run went differently"));
+      });
+    } catch (AssertionError | RuntimeException failure) { // it must not hide the failure that the details are for
+      details.add("a second run, for the scores, has failed: " + failure);
+    }
+    return details;
   }
 
   private List<PluginFactory> factories() {

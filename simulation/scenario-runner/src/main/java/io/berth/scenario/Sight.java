@@ -9,6 +9,7 @@ import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param removed the names of the pods that the scheduler has evicted or deleted so far, in order
  * @param verdicts why it is held and why its last attempt failed, if it is held; then what the plugins say of it on each node, for people
  * @param story what has happened so far
- * @param details further lines for a failure's message: the scores of its gang's placements, and the verdicts and scores of each node if
- *     the pod has one. They are computed on demand, since that calls the plugins, and are empty once the run has moved on
+ * @param details further lines for a failure's message: the scores of nodes and placements, and the verdicts if the pod has a node. They
+ *     are computed on demand, since that calls the plugins, and may be empty once the run has moved on. They do not count for equality
  */
 public record Sight(
     String order,
@@ -85,6 +86,8 @@ public record Sight(
   private static List<String> details(Scheduler scheduler, String key, boolean isPlaced) {
     try {
       List<String> lines = new ArrayList<>(isPlaced ? verdicts(scheduler, key) : List.of());
+      scheduler.explain(key).stream().flatMap(said -> said.nodes().stream()).filter(node -> node.fits() && !node.scores().isEmpty())
+          .map(Sight::scores).forEach(lines::add);
       scheduler.explainPlacements(key).forEach(placement -> lines.add(placement.toString()));
       return lines;
     } catch (IllegalStateException refused) {
@@ -107,15 +110,15 @@ public record Sight(
                     .filter(verdict -> !verdict.status().isSuccess() && !verdict.status().isSkip())
                     .map(verdict -> verdict.plugin() + ": " + verdict.status().message())
                     .toList();
-            lines.add(node.nodeName() + ": " + (objections.isEmpty() ? "fits" + scores(node) : String.join("; ", objections)));
+            lines.add(node.nodeName() + ": " + (objections.isEmpty() ? "fits" : String.join("; ", objections)));
           }
         });
     return lines;
   }
 
   private static String scores(Explanation.NodeExplanation node) {
-    return node.scores().isEmpty() ? ""
-        : ", score " + node.total() + node.scores().stream().map(Explanation.Score::toString).collect(Collectors.joining(", ", " (", ")"));
+    return "score of " + node.nodeName() + ": " + node.total()
+        + node.scores().stream().map(Explanation.Score::toString).collect(Collectors.joining(", ", " (", ")"));
   }
 
   /** The node that the pod is on, empty when it is on none. */
@@ -152,10 +155,22 @@ public record Sight(
     return new Sight(order, object, waiting, removed, verdicts, told, details);
   }
 
-  /** Computes the details now, for assertions after the end of the run. */
-  Sight withDetailsKept() {
-    List<String> kept = details.get();
-    return new Sight(order, object, waiting, removed, verdicts, story, () -> kept);
+  Sight withDetails(Supplier<List<String>> lines) {
+    return new Sight(order, object, waiting, removed, verdicts, story, lines);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Sight sight && facts().equals(sight.facts());
+  }
+
+  @Override
+  public int hashCode() {
+    return facts().hashCode();
+  }
+
+  private List<@Nullable Object> facts() {
+    return Arrays.asList(order, object, waiting, removed, verdicts, story);
   }
 
   /** Returns the verdicts and the details. */

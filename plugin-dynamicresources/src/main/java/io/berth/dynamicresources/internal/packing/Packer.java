@@ -175,6 +175,7 @@ public final class Packer implements NodeChanges.Listener {
     private final AllocatedState allocated;
     private final boolean cacheable;
     private Set<Long> keptSizes = Set.of();
+    private boolean prefersFullNodes = true;
 
     private Scorer(Estimate current, Demand demand, boolean isServer, AllocatedState allocated, boolean cacheable) {
       this.current = current;
@@ -189,6 +190,11 @@ public final class Packer implements NodeChanges.Listener {
     /** Returns whether the pod takes a GPU, or a part of one. */
     public boolean takesGpus() {
       return !demand.needs().isEmpty();
+    }
+
+    /** Makes {@link #normalize} ignore how full the nodes and their domains are. */
+    public void rankOnlyByHarm() {
+      prefersFullNodes = false;
     }
 
     /** Returns a cache key for the raw scores, or {@code null}. */
@@ -215,10 +221,10 @@ public final class Packer implements NodeChanges.Listener {
 
     /** Replaces the raw scores by scores from 0 to 100. */
     public void normalize(NodeScoreList scores) {
-      keptSizes = Ranking.normalize(scores, census::wholeNodesWanted);
+      keptSizes = Ranking.normalize(scores, census::wholeNodesWanted, prefersFullNodes);
       synchronized (Packer.this) {
         Function<NodeInfo, NodeState> states = node -> current.cachedRoomOf(node, this::read).state;
-        if (cacheable && domains.update(states)) {
+        if (prefersFullNodes && cacheable && domains.update(states)) {
           Ranking.breakTie(scores, node -> !states.apply(node).gpus().isEmpty(), domains.fullestFirst());
         }
       }

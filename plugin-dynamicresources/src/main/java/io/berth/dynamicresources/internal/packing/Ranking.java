@@ -64,23 +64,29 @@ final class Ranking {
    * Replaces the raw scores by their ranks, spread evenly from 100 down to 0. Only the best nodes get 100.
    *
    * @param wholeNodesWanted returns the number of nodes to keep, given their size in GPUs
+   * @param prefersFullNodes if false, the last criterion only asks whether a node has GPUs
    * @return the sizes of the kept nodes
    */
-  static Set<Long> normalize(NodeScoreList scores, LongUnaryOperator wholeNodesWanted) {
+  static Set<Long> normalize(NodeScoreList scores, LongUnaryOperator wholeNodesWanted, boolean prefersFullNodes) {
     Tally tally = new Tally();
     for (int i = 0; i < scores.size(); i++) {
       tally.add(scores.get(i));
     }
     Set<Long> kept = keptSizes(tally, wholeNodesWanted);
     long[] keys = new long[tally.size];
-    Arrays.setAll(keys, i -> tally.values[i] | (kept.contains(splitNodeSize(tally.values[i])) ? KEPT : 0));
-    long[] sorted = Arrays.stream(keys).sorted().toArray();
+    Arrays.setAll(keys, i -> (prefersFullNodes ? tally.values[i] : withoutFreeGpus(tally.values[i]))
+        | (kept.contains(splitNodeSize(tally.values[i])) ? KEPT : 0));
+    long[] sorted = Arrays.stream(keys).distinct().sorted().toArray();
     long[] normalized = new long[keys.length];
-    Arrays.setAll(normalized, i -> scoreOfRank(Arrays.binarySearch(sorted, keys[i]), keys.length - 1));
+    Arrays.setAll(normalized, i -> scoreOfRank(Arrays.binarySearch(sorted, keys[i]), sorted.length - 1));
     for (int i = 0; i < scores.size(); i++) {
       scores.set(i, normalized[tally.indexOf(scores.get(i))]);
     }
     return kept;
+  }
+
+  private static long withoutFreeGpus(long raw) {
+    return raw >> LOSS_SHIFT << LOSS_SHIFT | Math.min(1, raw >> FREE_SHIFT & FIELD);
   }
 
   /** Leaves the score 100 only to the first of the best nodes in this order. All other nodes lose a point, so they keep their order. */

@@ -47,7 +47,7 @@ public interface Trials {
   /** Returns the job's pods on the cheapest nodes that fit them without the victims, or none. The result has yet to be confirmed. */
   List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost);
 
-  /** Returns the score of a gang's placement with its members on the proposed nodes and without the victims, if it has one. */
+  /** Returns the custom score of a gang's placement with its members on the proposed nodes and without the victims, if it has one. */
   default OptionalLong score(Placement placement, List<PodInfo> proposed, List<PodInfo> victims) {
     return OptionalLong.empty();
   }

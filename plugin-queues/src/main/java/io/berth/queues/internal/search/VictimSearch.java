@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Rule out a hopeless job, which would lack room even if all units left.
  *   <li>Find an allowed choice on a {@link NodeTable}, in each topology domain, and spare each victim that it does not need.
- *   <li>Improve that choice while the {@link StepBudget} lasts. Among equally cheap domains, {@link PlacementTies} decides.
+ *   <li>Improve that choice while the {@link StepBudget} lasts. Among domains that are about as cheap, {@link PlacementTies} decides.
  *   <li>Confirm it in a trial with all plugins.
  * </ol>
  *
@@ -340,21 +339,25 @@ public final class VictimSearch {
       searches.sort(Comparator.comparing(search -> requireNonNull(guesses.get(search))));
     }
     StepBudget forComparing = steps.quarterOfRest();
-    boolean found = false;
+    DomainSearch first = null;
     for (DomainSearch search : searches) {
       search.findAllowedChoice();
-      found |= search.best() != null;
-      boolean mayTie = ties.areScored() && Objects.equals(guesses.get(search), guesses.get(searches.getFirst()));
-      if ((found && !mayTie) ? forComparing.isSpent() : forTables.isSpent()) {
+      first = first == null && search.best() != null ? search : first;
+      if (first == null ? forTables.isSpent() : forComparing.isSpent() && (forTables.isSpent() || !mayTie(search, first, guesses))) {
         break;
       }
     }
     searches.sort(Comparator.comparing(DomainSearch::best, Comparator.nullsLast(Choice.CHEAPEST_FIRST)));
-    StepBudget forImproving = found ? steps.quarterOfRest() : forTables.mostOfRest();
+    StepBudget forImproving = first != null ? steps.quarterOfRest() : forTables.mostOfRest();
     searches.forEach(search -> search.improve(forImproving));
     gaveUp |= searches.stream().anyMatch(DomainSearch::hasGivenUp);
     searches.stream().flatMap(DomainSearch::refusedChoices).forEach(refused::add);
     return ties.bestOf(searches.stream().flatMap(search -> Stream.ofNullable(search.best())).toList());
+  }
+
+  private boolean mayTie(DomainSearch search, DomainSearch first, Map<DomainSearch, VictimPrice> guesses) {
+    return !guesses.isEmpty()
+        && ties.mayTie(requireNonNull(guesses.get(search)), requireNonNull(first.best()), requireNonNull(guesses.get(first)));
   }
 
   private @Nullable Choice confirm(@Nullable Choice choice) {

@@ -85,9 +85,13 @@ final class PlacementRunner {
     return Status.SUCCESS;
   }
 
-  /** Returns whether scores also choose among placements that cost the same. The built-in scores alone are not worth those trials. */
-  boolean scoresEqualCosts() {
+  boolean hasCustomScores() {
     return scorers.stream().anyMatch(BuiltInPlugin::isCustom);
+  }
+
+  /** Returns the scores that also count when a group evicts. The built-in ones are not worth further trials, or further lost work. */
+  List<Score> customScores(PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
+    return scorers.stream().filter(BuiltInPlugin::isCustom).map(plugin -> score(plugin, group, domain, placed, snapshot)).toList();
   }
 
   /** Returns the scores without {@link #podsCount}, which depends on the other placements. */
@@ -97,17 +101,19 @@ final class PlacementRunner {
       long fullness = fullness(domain, placed, snapshot);
       scores.add(new Score("Fullness", fullness, fullness, 1));
     }
-    for (PlacementScorePlugin plugin : scorers) {
-      long given = call(plugin, () -> {
-        long score = plugin.scorePlacement(group, domain.asPlacement(), placed, snapshot);
-        if (score < 0 || score > MAX_SCORE) {
-          throw new IllegalStateException("the score " + score + " is not between 0 and " + MAX_SCORE);
-        }
-        return score;
-      });
-      scores.add(new Score(plugin.name(), given, given, profile.weight(plugin)));
-    }
+    scorers.forEach(plugin -> scores.add(score(plugin, group, domain, placed, snapshot)));
     return scores;
+  }
+
+  private Score score(PlacementScorePlugin plugin, PodGroupInfo group, Domain domain, List<PodInfo> placed, ClusterSnapshot snapshot) {
+    long given = call(plugin, () -> {
+      long score = plugin.scorePlacement(group, domain.asPlacement(), placed, snapshot);
+      if (score < 0 || score > MAX_SCORE) {
+        throw new IllegalStateException("the score " + score + " is not between 0 and " + MAX_SCORE);
+      }
+      return score;
+    });
+    return new Score(plugin.name(), given, given, profile.weight(plugin));
   }
 
   /** Returns the score for a number of members, given the most that any placement has. */

@@ -343,8 +343,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   @Override
-  public boolean scoresEqualCosts(PodInfo member) {
-    return new PlacementRunner(profileOf(member).plugins()).scoresEqualCosts();
+  public boolean hasCustomScores(PodInfo member) {
+    return new PlacementRunner(profileOf(member).plugins()).hasCustomScores();
   }
 
   @Override
@@ -358,7 +358,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       }
       var runner = new PlacementRunner(profileOf(members.get(0)).plugins());
       return OptionalLong
-          .of(PlacementRunner.total(runner.scores(group.root(), cluster(own).intersect(placement), members, own.snapshot())));
+          .of(PlacementRunner.total(runner.customScores(group.root(), cluster(own).intersect(placement), members, own.snapshot())));
     } catch (PluginFailedException reported) {
       return OptionalLong.empty();
     } finally {

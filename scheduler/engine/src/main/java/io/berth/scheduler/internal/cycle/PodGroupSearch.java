@@ -92,7 +92,7 @@ final class PodGroupSearch {
    *
    * @param cluster the domain of all nodes
    * @param preferredNodes by UID, the node that a member tries first
-   * @param nodeCost if present, the cheapest nodes win, and the search ends with the minimum. Only placement scores may break a tie
+   * @param nodeCost if present, the cheapest nodes win, and the search ends with the minimum. Custom placement scores break a tie
    */
   record Settings(
       Domain cluster,
@@ -379,11 +379,10 @@ final class PodGroupSearch {
       Domain domain = inOrder.get(i);
       if (attempt(node, domain, step)) {
         List<MemberPlacer.Seat> seats = placer.since(mark);
-        List<Score> scores =
-            !byCost || placements.scoresEqualCosts() ? placements.scores(node, domain, pods(seats), trial.snapshot()) : List.of();
         feasible.add(byCost
-            ? new Candidate(domain, seats, 0, placer.costOf(seats), scores)
-            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), 0, scores));
+            ? new Candidate(domain, seats, 0, placer.costOf(seats), placements.customScores(node, domain, pods(seats), trial.snapshot()))
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), 0,
+                placements.scores(node, domain, pods(seats), trial.snapshot())));
         placer.rollBackTo(mark);
       }
     }

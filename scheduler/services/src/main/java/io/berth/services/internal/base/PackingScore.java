@@ -13,6 +13,12 @@ public interface PackingScore extends ScorePlugin {
   /** Returns whether the pod takes any of the GPUs that are packed. Custom scores then compete with this one. Called after PreScore. */
   boolean takesGpus(CycleState state, PodInfo pod);
 
+  /**
+   * Makes this cycle's scores differ only by the harm that the pod does to GPUs, and not by how full the nodes are. Called after PreScore
+   * for a pod without GPUs that has a custom score, which would otherwise count only among equally full nodes.
+   */
+  void rankOnlyByHarm(CycleState state, PodInfo pod);
+
   /** Returns the reason for the node's score. Called only for explanations, after the scores have been normalised with this state. */
   String explainScore(CycleState state, PodInfo pod, NodeInfo node);
 }

@@ -610,9 +610,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     return index.searcher().placements(this, trial);
   }
 
-  /** Returns {@link PodGroupIndex.Searcher#scoresEqualCosts}. */
-  public boolean scoresEqualCosts(PodInfo member) {
-    return index.searcher().scoresEqualCosts(member);
+  /** Returns {@link PodGroupIndex.Searcher#hasCustomScores}. */
+  public boolean hasCustomScores(PodInfo member) {
+    return index.searcher().hasCustomScores(member);
   }
 
   /** Returns {@link PodGroupIndex.Searcher#score}, and leaves the trial as it was. */

@@ -111,10 +111,10 @@ public final class PodGroupIndex implements PodGroups {
     /** Returns the placements of the group's root. */
     List<Placement> placements(IndexedGroup group, Trial trial);
 
-    /** Returns whether the member's profile lets scores choose among placements that cost the same. */
-    boolean scoresEqualCosts(PodInfo member);
+    /** Returns whether the member's profile has a custom plugin that scores placements. */
+    boolean hasCustomScores(PodInfo member);
 
-    /** Returns the score of a placement with the members on the nodes that they name; none if they do not fit, or a plugin fails. */
+    /** Returns a placement's custom score with the members on the nodes that they name; none if they do not fit, or a plugin fails. */
     OptionalLong score(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members);
   }
 
