@@ -177,8 +177,8 @@ public final class SchedulerService implements AutoCloseable {
   }
 
   /**
-   * Closes the scheduler, waits up to ten seconds for its last writes, and gives the Lease back, which may take five more. Idempotent. Do
-   * not call it on the scheduler's thread.
+   * {@linkplain Scheduler#close Closes} the scheduler, waits up to ten seconds for its binding cycles and last writes, and gives the Lease
+   * back, which may take five more. Idempotent. Do not call it on the scheduler's thread.
    */
   @Override
   public void close() {

@@ -10,6 +10,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.BlockingCall;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -46,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>To read the cluster: {@link #lister(ResourceKind) lister}, {@link #informer(ResourceKind) informer}, {@link #snapshot},
  *       {@link #pod}, {@link #podGroups}, {@link #usage}, {@link #effectiveRequests}.
  *   <li>To hold and retry pods: {@link #activate}, {@link #publisher}, {@link #waitingPod}, {@link #podWaits}, {@link #queueOrder}.
- *   <li>To call services and write: {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers}, {@link #every},
- *       {@link #schedulingExecutor}.
+ *   <li>To call services and write: {@link #poll}, {@link #blocking(Callable) blocking}, {@link #writes}, {@link #timers},
+ *       {@link #every}, {@link #schedulingExecutor}.
  *   <li>To report to people: {@link #explainWait}, {@link #eventRecorder} (Kubernetes Events), {@link #metrics}.
  *   <li>To preempt and plan: {@link #room}, {@link #planning}, {@link #runner}, {@link #nominator}, {@link #nodeChanges}.
  *   <li>For setup: {@link #profileName}, {@link #featureGates}, {@link #shared}, {@link #random}.
@@ -201,23 +202,42 @@ public interface Handle {
   /**
    * Runs a task on the scheduler's thread after each period, until it is cancelled or the scheduler closes. The period counts from the end
    * of the previous run. Runs before the first lists are skipped, and an exception is logged and ends only that run. The task must not
-   * block; it may call {@link #blocking(Callable)}. The period does not wait for that call, so start none while the last one runs.
-   * Any thread.
+   * block; it may call {@link #blocking(Callable)}. To read a value from a service, use {@link #poll} instead. Any thread.
    *
    * @throws IllegalArgumentException if the period is not positive
    */
   Timers.Timer every(Duration period, Runnable task);
 
-  /** For work that must not occupy the scheduler's own thread. Any thread. */
+  /**
+   * Returns a value that the scheduler keeps fetching from a source, such as the nodes' loads from a metrics service. Call this in the
+   * plugin's factory, and keep the result.
+   *
+   * <p>The polls begin when the scheduler becomes the leader. Until each value has its first answer or its time-out has passed, no plugin
+   * is {@linkplain LifecycleExtensions#start started} and no pod of any profile is tried. A failed call is repeated each second during that
+   * time, and later after the period. Tests and simulations can give the value with {@code withPolled}.
+   *
+   * @param name identifies the value in metrics and tests. All plugins and profiles that use this name share the first caller's source
+   * @param period the pause between two calls, which never overlap
+   * @param timeout how long a call may take before it is interrupted. In virtual time the call runs on a platform thread, where an
+   *     interrupt ends {@code HttpClient.send} but not the read of a plain socket
+   * @param source a {@linkplain #blocking(Callable) blocking call}. Its answers must be immutable and not {@code null}, and are compared
+   *     with {@code equals}
+   * @throws IllegalArgumentException if a duration is not positive, or the name is in use with other durations
+   */
+  default <T> Polled<T> poll(String name, Duration period, Duration timeout, Callable<T> source) {
+    return Polls.of(this).add(this, "", name, period, timeout, source);
+  }
+
+  /** For long computations, such as a solver's. By default, all plugins share 16 platform threads for them. Any thread. */
   Executor workExecutor();
 
   /**
-   * Runs a blocking call, such as a request to a service, on the {@linkplain #workExecutor() work executor}. The stage completes on the
-   * scheduler's thread with what the call returns or throws. The call itself must not use methods that belong to the scheduler's thread.
-   * Any thread.
+   * Runs a blocking call, such as a request to a service, on a virtual thread. The stage completes on the scheduler's thread with what
+   * the call returns or throws. The call itself must not use methods that belong to the scheduler's thread. Any thread.
    *
-   * <p><b>Give the call a time-out of its own.</b> All plugins share the workers, 16 by default, and the scheduler is not
-   * ready while a call has waited ten seconds for one. In simulations and scenarios, virtual time stands still until the call returns.
+   * <p><b>Give the call a time-out of its own.</b> Each plugin can have 64 calls running, and its further calls wait. The scheduler is not
+   * ready while one has waited for ten seconds. A scheduler that was given a {@linkplain #workExecutor() work executor} runs the calls
+   * there instead. In simulations and scenarios, virtual time stands still until the call returns.
    */
   default <T extends @Nullable Object> CompletionStage<T> blocking(Callable<T> call) {
     return blocking(Cancellation.NEVER, call);

@@ -4,27 +4,12 @@ package io.berth.framework;
  * The start and the end of a plugin that owns a connection or a periodic task. Both methods are called once, on the scheduler's thread,
  * and must not block. A plugin that needs no start may implement only {@link AutoCloseable}, as upstream's implement {@code io.Closer}.
  *
- * <p>This plugin polls a service, with one call at a time:
+ * <p>A plugin that only reads one value from a service needs neither method; see {@link Handle#poll}. This one asks about each pending pod:
  *
  * <pre>{@code
  * public void start() {
- *   poll();
- *   handle.every(Duration.ofSeconds(10), this::poll);
- * }
- *
- * private void poll() {
- *   if (polling) {
- *     return; // One call at a time, or a service that hangs would take all workers.
- *   }
- *   polling = true;
- *   handle.blocking(this::fetch).whenComplete((answer, failure) -> {
- *     polling = false;
- *     if (failure == null) {
- *       update(answer);
- *     } else {
- *       failures.increment();
- *     }
- *   });
+ *   askAboutAll();
+ *   handle.every(REFRESH, this::askAboutAll);
  * }
  * }</pre>
  */

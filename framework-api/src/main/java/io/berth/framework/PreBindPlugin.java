@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
  *       perhaps on another node.
  * </ul>
  *
- * <p>So the work must be safe to repeat. To undo it after a failure, implement {@link ReservePlugin#unreserve}. If it ties the pod to its
- * node for good, call {@link PodInPreBind#markPrebound} first. By default the scheduler sets no time limit, so give the work one:
+ * <p>So the work must be safe to repeat. Undo it in {@link ReservePlugin#unreserve}, and nowhere else; a cancellation only stops it. If it
+ * ties the pod to its node for good, call {@link PodInPreBind#markPrebound} first. By default the scheduler sets no time limit, so give the
+ * work one:
  *
  * <pre>{@code
  * public final class RegisterPod implements PreBindPlugin {
@@ -65,7 +66,7 @@ public interface PreBindPlugin extends Plugin {
    * <p>After any result other than success the pod is unreserved and scheduled again after its backoff (1 to 10 s by default), without
    * waiting for an event. So the work must be idempotent. To refuse a pod for longer, reject it in {@link PermitPlugin Permit}.
    *
-   * @param cancellation fires when the pod is preempted or deleted meanwhile; complete soon, with any status
+   * @param cancellation fires when the pod is preempted or deleted meanwhile, or the scheduler closes; complete soon, with any status
    * @return completes on any thread
    */
   CompletionStage<Status> preBind(CycleState state, PodInfo pod, String nodeName, Cancellation cancellation);

@@ -8,8 +8,9 @@ import io.berth.framework.planning.TrialExtensions;
  * while this one is being bound, so without such a record they could be given the same resource. {@link Plugin} has the terms, and the
  * rules for all plugins.
  *
- * <p>Both methods are called on the scheduler's thread. They must change only the plugin's memory; write to the cluster or a service in
- * {@link PreBindPlugin PreBind}. They are also called for the members that a gang only tries; see {@link #reservesInPodGroupSearch}.
+ * <p>Both methods are called on the scheduler's thread, also for the members that a gang only tries; see {@link #reservesInPodGroupSearch}.
+ * So {@link #reserve} must change only the plugin's memory. Write to the cluster or a service in {@link PreBindPlugin PreBind}, and undo
+ * that in {@link #unreserve}.
  *
  * <ul>
  *   <li>{@link Status#SUCCESS}: the next plugin is called, and after the last one {@link PermitPlugin Permit}.
@@ -65,7 +66,13 @@ public interface ReservePlugin extends Plugin {
   Status reserve(CycleState state, PodInfo pod, String nodeName);
 
   /**
-   * Releases the reservation after Reserve, Permit, PreBind or Bind has failed. Must be idempotent, and may be called without a reserve.
+   * Releases the reservation after Reserve, Permit, PreBind or Bind has failed, or when the scheduler closes before the pod's binding is
+   * sent. Must be idempotent, and may be called without a reserve.
+   *
+   * <p><b>This is where a plugin undoes the outside work of its PreBind.</b> Let {@code preBind} note in the cycle's state that it has
+   * begun. If that note is there, start the undoing with {@link Handle#blocking(java.util.concurrent.Callable)} or {@link Handle#writes},
+   * and return without waiting. A closing scheduler waits a few seconds for those calls before it gives up the Lease. After a crash or the
+   * loss of the Lease this method is not called, so the next leader's PreBind must cope with work that is left over.
    *
    * <p><b>Never called for a pod that was bound</b>, not even when that pod finishes or is deleted. Count pods with {@link Handle#usage},
    * or release them from a pod informer.

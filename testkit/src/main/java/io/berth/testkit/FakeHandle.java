@@ -28,6 +28,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -193,6 +194,15 @@ public final class FakeHandle implements Handle {
   /** Sets the accounting of requests. */
   public FakeHandle effectiveRequests(EffectiveRequests effectiveRequests) {
     requests = effectiveRequests;
+    return this;
+  }
+
+  /**
+   * Gives or changes a value that the plugin {@linkplain #poll polls}, in place of its source. Otherwise the source is called when
+   * {@link #time()} runs.
+   */
+  public FakeHandle withPolled(String name, Object value) {
+    Polls.of(this).give(name, value);
     return this;
   }
 

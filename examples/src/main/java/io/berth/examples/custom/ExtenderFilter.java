@@ -52,7 +52,7 @@ import java.util.concurrent.TimeUnit;
 public final class ExtenderFilter implements PreEnqueuePlugin, FilterPlugin, EnqueueExtensions, LifecycleExtensions {
   public static final String NAME = "ExtenderFilter";
   private static final Duration REFRESH = Duration.ofMinutes(1);
-  /** All plugins share 16 workers. */
+  /** Spares the extender, since each call is about all nodes. */
   private static final int MAX_CALLS = 4;
   private static final Status ASKING = Status.unschedulable("waiting for the extender's answer");
 

@@ -161,6 +161,12 @@ public final class Fabric8Cluster implements ClusterSession, ApiServerSession {
     return Optional.ofNullable(lease);
   }
 
+  /** Returns whether this cluster belongs to an election that this process does not lead. */
+  @Override
+  public boolean lacksLease() {
+    return fence.get() != null;
+  }
+
   /** Sets the listener for the requests of this cluster, its sessions and its {@linkplain LeaderElection elections}. */
   void setRequestListener(RequestListener listener) {
     transport.setListener(Objects.requireNonNull(listener, "listener"));

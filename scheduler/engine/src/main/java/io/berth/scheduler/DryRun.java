@@ -58,11 +58,15 @@ final class DryRun implements DryRunScheduler {
 
   @Override
   public void start(Runnable onListed) {
+    plugins.addStandingDoubts(parts.polls()::doubts);
     engine.watches().onSettled(() -> {
-      parts.lifecycle().startPlugins(parts.health());
-      plugins.start();
-      engine.queue().recheckGates(); // only a pod that passes PreEnqueue can have room held
-      parts.thread().execute(onListed); // after the tasks that plugins have posted as they started
+      parts.polls().start();
+      parts.polls().afterFirstAnswers(() -> {
+        parts.lifecycle().startPlugins(parts.health());
+        plugins.start();
+        engine.queue().recheckGates(); // only a pod that passes PreEnqueue can have room held
+        parts.thread().execute(onListed); // after the tasks that plugins have posted as they started
+      });
     });
     scheduler.startStandby();
   }

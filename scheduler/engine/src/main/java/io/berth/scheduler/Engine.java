@@ -1,8 +1,10 @@
 package io.berth.scheduler;
 
+import io.berth.framework.BindPlugin;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
+import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueSortPlugin;
@@ -11,11 +13,14 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PlacementFeasiblePlugin;
 import io.berth.framework.podgroup.PlacementGeneratePlugin;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.scheduler.internal.cycle.BindingCycles;
 import io.berth.scheduler.internal.cycle.CycleContext;
 import io.berth.scheduler.internal.cycle.GroupEvents;
 import io.berth.scheduler.internal.cycle.NominationChanges;
@@ -83,6 +88,8 @@ final class Engine {
   private final SchedulerOptions options;
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
   private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
+  /** The handles that must not write during a {@link Drain}, since they would evict for cycles that no longer run. */
+  private final List<ProfileHandle> outsideBinding = new ArrayList<>();
   private final SchedulingQueue queue;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
@@ -112,6 +119,7 @@ final class Engine {
       var roomHandle = new ProfileHandle(profile.schedulerName(), "RoomService", parts);
       parts.roomHandles().put(profile.schedulerName(), roomHandle);
       handles.add(roomHandle);
+      outsideBinding.add(roomHandle);
       created.add(create(profile));
     }
     created.forEach(each -> handles.addAll(load(each))); // only now is it known whether any profile has queues
@@ -120,9 +128,10 @@ final class Engine {
       services.rules.update(rules -> rules.withEqualPodsFollowingFrom(SchedulingRules.LONG_QUEUE));
     }
     services.fixProviders();
+    parts.polls().checkGivenNames();
     watchedScopes = parts.stores().scopes();
     parts.view().pluginsCreated(this::whyNotLeading);
-    queue = newQueue();
+    queue = newQueue(handles);
     SchedulingRules rules = services.rules.get();
     if (rules.has(SchedulerRule.ORDERS_BY_AGE)) {
       queue.orderByAge(services.ages);
@@ -196,6 +205,9 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
+    plugins.all().stream()
+        .filter(plugin -> !BuiltInPlugin.isCustom(plugin) && !(plugin instanceof PreBindPlugin || plugin instanceof BindPlugin))
+        .forEach(plugin -> outsideBinding.add(handles.get(plugin.name())));
     CustomLimits custom = services.customLimits;
     plugins.all().forEach(plugin -> custom.addWatches(plugin, watched.scopesOf(plugin)));
     plugins.addTo(custom, name);
@@ -300,7 +312,7 @@ final class Engine {
     }
   }
 
-  private SchedulingQueue newQueue() {
+  private SchedulingQueue newQueue(List<ProfileHandle> handles) {
     HintMap.Builder hints = HintMap.builder();
     Map<String, List<PreEnqueuePlugin>> preEnqueue = new LinkedHashMap<>();
     Map<String, QueueSortPlugin> sorters = new LinkedHashMap<>();
@@ -310,6 +322,9 @@ final class Engine {
           preEnqueue.put(name, requiredKinds.get(name).preEnqueuePlugins());
           sorters.putIfAbsent(runner.plugins().queueSort().name(), runner.plugins().queueSort());
         });
+    for (ProfileHandle handle : handles) {
+      handle.polled().forEach(name -> hints.event(handle.profileName(), handle.pluginName(), Polls.changeOf(name)));
+    }
     List<QueueSortPlugin> sorting = ProfilePlugins.withoutReplaced(List.copyOf(sorters.values()));
     if (sorting.size() > 1) {
       throw new IllegalArgumentException("all profiles must order the queue by the same plugin, not by " + sorters.keySet());
@@ -383,13 +398,15 @@ final class Engine {
     parts.lifecycle().start(this::openWatches, null);
   }
 
+  /** The whole scheduler waits for polled values. A gate for pods would not stop the takeover and the searches for victims. */
   private void leaveStandby() {
-    services.storedState.read(() -> {
+    parts.polls().start();
+    services.storedState.read(() -> parts.polls().afterFirstAnswers(() -> {
       standby = false;
       if (watches.isSettled()) {
         firstListsComplete();
       }
-    });
+    }));
   }
 
   private void openWatches() {
@@ -560,22 +577,52 @@ final class Engine {
 
   void close() {
     parts.health().closed();
-    parts.lifecycle().close(parts.cluster(), this::stop, parts::releaseResources);
+    BindingCycles bindings = cycle.bindings();
+    bindings.stopBinding(parts.drain()::leads);
+    parts.drain().begin(bindings);
+    try {
+      parts.lifecycle().close(this::stopAndDrain); // first, or the engine would report the dropped writes
+    } finally {
+      outsideBinding.forEach(ProfileHandle::stopWrites);
+      stopWritesUnlessDraining();
+    }
     if (parts.ownThreads() != null) {
       parts.ownThreads().interruptStuckTasks(parts.thread(), parts.lifecycle()::isEnding);
     }
   }
 
+  void closeNow() {
+    parts.drain().giveUp(cycle.bindings());
+    close();
+  }
+
+  private void stopWritesUnlessDraining() {
+    if (!parts.drain().needsWrites()) {
+      parts.cluster().stopWrites();
+    }
+  }
+
+  private void stopAndDrain() {
+    stopWritesUnlessDraining();
+    parts.drain().begin(cycle.bindings()); // the cycle that was running at the close may have reserved a pod since
+    try {
+      stop();
+    } finally {
+      parts.drain().then(cycle.bindings(), () -> parts.lifecycle().end(parts.cluster(), parts::releaseResources));
+    }
+  }
+
   /**
-   * Returns whether the caller of {@link #close} can wait for a last write of the stored state. On an application's executor or clock, the
-   * caller may be the one who has to run the closing task.
+   * Returns whether the caller of {@link #close} can wait for the last writes, of binding cycles or the stored state. On an
+   * application's executor or clock, the caller may be the one who has to run the closing task.
    */
   boolean canAwaitLastWrite() {
-    return onOwnThreadInRealTime && services.storedState.isKept() && !parts.thread().isInTask();
+    return onOwnThreadInRealTime && (services.storedState.isKept() || parts.drain().hasBegun()) && !parts.thread().isInTask();
   }
 
   private void stop() {
     services.storedState.close();
+    parts.polls().close();
     watchdog.close();
     watches.close();
     cycle.close();
@@ -583,6 +630,7 @@ final class Engine {
       groupCycle.close();
     }
     parts.waitingPods().close();
+    cycle.bindings().cancelAll();
     queue.close();
   }
 }

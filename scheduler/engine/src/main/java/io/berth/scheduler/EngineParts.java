@@ -8,6 +8,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -31,11 +32,11 @@ import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,8 @@ record EngineParts(
     Guards guards,
     Health health,
     Lifecycle lifecycle,
+    Drain drain,
+    Polls polls,
     PodGroupIndex podGroups,
     @Nullable OwnThreads ownThreads) {
 
@@ -89,6 +92,7 @@ record EngineParts(
                 : builder.schedulingExecutor);
     Executor work =
         builder.workExecutor == null ? Objects.requireNonNull(own).workExecutor() : builder.workExecutor;
+    Function<String, Executor> blocking = builder.workExecutor == null ? Objects.requireNonNull(own)::blockingExecutor : _ -> work;
     SchedulerMetrics metrics = builder.metrics.forNewScheduler();
     SchedulerCache cache = new SchedulerCache(metrics);
     PodStore pods = new PodStore();
@@ -98,6 +102,7 @@ record EngineParts(
     ClusterSession session = Objects.requireNonNull(builder.cluster).openSession();
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     var lifecycle = new Lifecycle(thread);
+    var polls = new Polls();
     thread.measureBy(timers);
     var observers = new Observers(builder.observers);
     thread.onException(new FailureLog(timers, lifecycle::thrower, observers, LoggerFactory.getLogger(Scheduler.class)::error));
@@ -140,13 +145,13 @@ record EngineParts(
         observer,
         timers,
         thread,
-        new WorkPool(work, timers, metrics),
+        new WorkPool(work, blocking, timers, metrics),
         builder.random == null ? OwnThreads.random() : builder.random,
         cache,
         pods,
         new UsageFeed(cache, pods),
         stores,
-        new HashMap<>(Map.of(SchedulerServices.class, new ProfileHandle.Shared(services, List.of()))),
+        new HashMap<>(Map.of(SchedulerServices.class, new ProfileHandle.Shared(services), Polls.class, new ProfileHandle.Shared(polls))),
         nodeChanges,
         nominator,
         services,
@@ -159,6 +164,8 @@ record EngineParts(
         new Guards(builder.strict, thread.confinement()),
         new Health(),
         lifecycle,
+        new Drain(session, thread, timers),
+        polls,
         podGroups,
         own);
   }

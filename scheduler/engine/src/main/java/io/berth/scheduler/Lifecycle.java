@@ -110,28 +110,23 @@ final class Lifecycle implements Executor {
     }
   }
 
-  /**
-   * Stops the writes at once. Then, on the scheduler's thread, stops the engine, closes the plugins and releases the resources.
-   * Idempotent.
-   */
-  void close(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
-    try {
-      if (markClosed()) {
-        // first, or the engine would report the dropped writes
-        thread.executeClosingTask(() -> end(session, stopEngine, releaseResources));
-      }
-    } finally {
-      session.stopWrites();
+  /** Marks the scheduler as closed, and at the first call posts the task that stops the engine and leads to the {@link #end}. */
+  void close(Runnable closingTask) {
+    if (markClosed()) {
+      thread.executeClosingTask(() -> {
+        ending = true;
+        closingTask.run();
+      });
     }
   }
 
   /** Closes, on the caller's thread, what a failed build has made. */
   void abandon(ClusterSession session, Runnable releaseResources) {
     markClosed();
-    end(session, () -> {}, releaseResources);
+    end(session, releaseResources);
   }
 
-  /** Returns whether the task that closes the plugins has begun. */
+  /** Returns whether the closing task has begun. */
   boolean isEnding() {
     return ending;
   }
@@ -142,11 +137,10 @@ final class Lifecycle implements Executor {
     return first;
   }
 
-  private void end(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
-    ending = true;
+  /** Stops the writes, closes the plugins and releases the resources. */
+  void end(ClusterSession session, Runnable releaseResources) {
     CompletionStage<Void> writesEnded = session.stopWrites();
     try {
-      stopEngine.run();
       closePlugins();
       releaseResources.run();
     } finally {

@@ -7,10 +7,17 @@ import io.berth.scheduler.internal.runtime.SchedulingThread;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** The machine's own clock, threads and chance, for schedulers that were given none. The only place of this module that makes any. */
 final class OwnThreads implements AutoCloseable {
   private static final int WORKERS = 16;
+  /** Virtual threads are cheap, but a backlog of thousands of pods must not flood a plugin's service. */
+  private static final int CALLS_PER_PLUGIN = 64;
   private static final int IDLE_SECONDS = 30;
 
   /** How long a task may go on after the scheduler is closed. */
@@ -36,6 +45,8 @@ final class OwnThreads implements AutoCloseable {
   private final ScheduledThreadPoolExecutor clock = new ScheduledThreadPoolExecutor(1, threads("berth-timers"), DISCARD);
   private final ThreadPoolExecutor scheduling = pool(1, "berth-scheduling");
   private final ThreadPoolExecutor work = pool(WORKERS, "berth-work");
+  private final ExecutorService calls = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("berth-blocking-", 1).factory());
+  private final Map<String, Semaphore> permitsByPlugin = new ConcurrentHashMap<>();
 
   OwnThreads() {
     clock.setRemoveOnCancelPolicy(true);
@@ -66,6 +77,32 @@ final class OwnThreads implements AutoCloseable {
 
   Executor workExecutor() {
     return work;
+  }
+
+  /** Returns the executor for a plugin's blocking calls. Each has a virtual thread, on which it first waits for the plugin's limit. */
+  Executor blockingExecutor(String plugin) {
+    Semaphore permits = permitsByPlugin.computeIfAbsent(plugin, _ -> new Semaphore(CALLS_PER_PLUGIN, true));
+    return task -> {
+      try {
+        calls.execute(() -> runWithPermit(permits, task));
+      } catch (RejectedExecutionException _) {
+        // the scheduler has ended, and the pools discard their late tasks too
+      }
+    };
+  }
+
+  private static void runWithPermit(Semaphore permits, Runnable task) {
+    try {
+      permits.acquire();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    try {
+      task.run();
+    } finally {
+      permits.release();
+    }
   }
 
   Timers timers() {
@@ -109,14 +146,19 @@ final class OwnThreads implements AutoCloseable {
   public void close() {
     clock.shutdownNow();
     scheduling.shutdown();
-    work.shutdown();
+    List<ExecutorService> executors = List.of(calls, work);
+    executors.forEach(ExecutorService::shutdown);
+    executors.forEach(OwnThreads::awaitOrInterrupt);
+  }
+
+  private static void awaitOrInterrupt(ExecutorService executor) {
     try {
-      if (!work.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-        work.shutdownNow();
-        work.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
+      if (!executor.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
+        executor.shutdownNow();
+        executor.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
-      work.shutdownNow();
+      executor.shutdownNow();
       Thread.currentThread().interrupt();
     }
   }

@@ -1,5 +1,6 @@
 package io.berth.scheduler;
 
+import io.berth.framework.Cancellation;
 import io.berth.framework.EventPublisher;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
@@ -9,11 +10,13 @@ import io.berth.framework.PodActivator;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PodNominator;
 import io.berth.framework.PodWait;
+import io.berth.framework.Polled;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Timers;
 import io.berth.framework.WaitingPod;
 import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.cluster.ClusterWrites;
 import io.berth.framework.cluster.EventRecorder;
 import io.berth.framework.cluster.EventSink;
@@ -23,6 +26,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.internal.BlockingCall;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
@@ -47,6 +51,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,9 +74,10 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final PodNominator nominator;
   private final PluginCallbacks callbacks;
   private final Timers timers;
-  private final ClusterWrites writes;
+  private final ClusterSession writes;
   private final LikelyMistakes mistakes;
   private final List<WatchScope<?>> asked = new ArrayList<>();
+  private final List<String> polled = new ArrayList<>();
   private Set<WatchScope<?>> watched = Set.of();
   private @Nullable ProfileRunner runner;
   private @Nullable SchedulingQueue queue;
@@ -79,8 +86,12 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private @Nullable Watches watches;
   private int usageCalls;
 
-  /** An object that plugins share, and the scopes that it reads on behalf of each of them. */
-  record Shared(Object object, List<WatchScope<?>> scopes) {}
+  /** An object that plugins share, and the scopes and polled values that it reads on behalf of each of them. */
+  record Shared(Object object, List<WatchScope<?>> scopes, List<String> polled) {
+    Shared(Object object) {
+      this(object, List.of(), List.of());
+    }
+  }
 
   ProfileHandle(String profileName, String pluginName, EngineParts parts) {
     this.profileName = profileName;
@@ -90,7 +101,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     this.nominator = guard.guard(parts.nominator());
     this.callbacks = new PluginCallbacks(pluginName, parts.thread());
     this.timers = callbacks.guard(parts.guards().timers(parts.timers()));
-    this.writes = new BoundedWrites(parts.cluster());
+    this.writes = parts.drain().awaitingWrites(new BoundedWrites(parts.cluster())).openSession();
     this.mistakes = LikelyMistakes.of(this);
   }
 
@@ -104,6 +115,20 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   /** Returns the scopes that the factory asked for. */
   List<WatchScope<?>> asked() {
     return asked;
+  }
+
+  /** Refuses this plugin's further writes. Any thread. */
+  void stopWrites() {
+    writes.stopWrites();
+  }
+
+  String pluginName() {
+    return pluginName;
+  }
+
+  /** Returns the names of the values that the factory polls. */
+  List<String> polled() {
+    return polled;
   }
 
   /** Sets the scopes that are watched for the plugin. Their listers may be requested at any time. */
@@ -317,11 +342,14 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     Shared known = parts.shared().get(type);
     if (known == null) {
       int before = asked.size();
+      int polledBefore = polled.size();
       T object = make.get();
-      known = new Shared(object, List.copyOf(asked.subList(before, asked.size())));
+      known = new Shared(object, List.copyOf(asked.subList(before, asked.size())),
+          List.copyOf(polled.subList(polledBefore, polled.size())));
       parts.shared().put(type, known);
     } else if (runner == null) {
       asked.addAll(known.scopes());
+      polled.addAll(known.polled());
     }
     return type.cast(known.object());
   }
@@ -352,8 +380,27 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   }
 
   @Override
+  public <T> Polled<T> poll(String name, Duration period, Duration timeout, Callable<T> source) {
+    if (runner != null) {
+      throw new IllegalStateException("plugin " + pluginName + " polls " + name + " too late; call Handle.poll in the plugin's factory");
+    }
+    polled.add(name);
+    return parts.polls().add(this, pluginName, name, period, timeout, source);
+  }
+
+  @Override
   public Executor workExecutor() {
-    return callbacks.guard(parts.guards().workExecutor(parts.work().of(pluginName)));
+    return guarded(parts.work().of(pluginName));
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletionStage<T> blocking(Cancellation cancellation, Callable<T> call) {
+    CompletionStage<T> outcome = BlockingCall.start(guarded(parts.work().blockingOf(pluginName)), cancellation, call);
+    return parts.drain().awaiting(outcome.whenCompleteAsync((result, failure) -> {}, schedulingExecutor()));
+  }
+
+  private Executor guarded(Executor workers) {
+    return callbacks.guard(parts.guards().workExecutor(workers));
   }
 
   @Override

@@ -92,15 +92,19 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Returns why the scheduler's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that is missing
-   * or forbidden, an unreachable API server. It also names a PostFilter plugin that has kept all cycles waiting for 30 seconds, and the
-   * plugins that occupy all workers while a {@linkplain io.berth.framework.Handle#blocking blocking call} has waited for ten. Meant for
-   * a readiness probe; unlike a {@link #problem()}, it ends without a restart. A closed scheduler is never ready. Any thread.
+   * or forbidden, an unreachable API server, a polled value whose first answer is awaited. It also names a PostFilter plugin that has kept
+   * all cycles waiting for 30 seconds, and a plugin whose {@linkplain io.berth.framework.Handle#blocking blocking call} has waited for ten.
+   * Meant for a readiness probe; unlike a {@link #problem()}, it ends without a restart. A closed scheduler is never ready. Any thread.
    */
   public Optional<String> notReadyReason() {
     return engine.parts().lifecycle().isClosed()
         ? Optional.of("the scheduler is closed")
         : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()))
-            .or(engine.parts().work()::whyFull).or(engine.parts().services().loopFailures::notReadyReason);
+            .or(this::awaitedPolls).or(engine.parts().work()::whyFull).or(engine.parts().services().loopFailures::notReadyReason);
+  }
+
+  private Optional<String> awaitedPolls() {
+    return engine.parts().polls().awaited().stream().findFirst().map(name -> "waiting for the first answer of the polled value " + name);
   }
 
   /** Returns the failures of the watches that are interrupted now, including those of optional kinds and of pods' owners. Any thread. */
@@ -259,33 +263,48 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Stops the scheduler. No cycle begins and no further write is sent, except that of the stored state. Writes in flight may still take
-   * effect until {@link #closed()} completes. Calls that still block a thread of the scheduler are interrupted. The cluster and its client
-   * stay open. Idempotent. Any thread.
+   * Stops the scheduler in an orderly way. No cycle begins. Pods whose binding has not been sent are unreserved, after their PreBind has
+   * been cancelled, but a gang whose binding has begun is bound to its end. The scheduler waits up to seven seconds for that, and for the
+   * blocking calls and writes that plugins start meanwhile. If no pod is being bound, or its {@code LeaderElection} has lost the Lease,
+   * this method does the same as {@link #closeNow}. The cluster and its client stay open. Idempotent. Any thread.
    *
-   * <p>A scheduler that keeps a {@linkplain SchedulerBuilder#storedState stored state}, and runs on its own threads in real time, waits up
-   * to two seconds for the last write, so the client may be closed next. Otherwise, and on the scheduler's thread, this method returns
-   * without waiting. If the application's executor has ended first, the plugins are closed on the caller's thread.
+   * <p>A scheduler that runs on its own threads in real time blocks the caller for that wait, and up to two more seconds for the last write
+   * of its {@linkplain SchedulerBuilder#storedState stored state}, so the client may be closed next. Otherwise, and on the scheduler's
+   * thread, this method returns at once; see {@link #closed()}. If the application's executor has ended first, the plugins are closed on
+   * the caller's thread.
    */
   @Override
   public void close() {
+    close(engine::close);
+  }
+
+  /**
+   * Stops a scheduler that is no longer the leader by an election of the application. No further write is sent, except that of the stored
+   * state. Writes in flight may still take effect until {@link #closed()} completes. PreBind is cancelled, and calls that still block a
+   * thread of the scheduler are interrupted. No pod is unreserved, because the next leader may be binding it. Idempotent. Any thread.
+   */
+  public void closeNow() {
+    close(engine::closeNow);
+  }
+
+  private void close(Runnable closeEngine) {
     try {
-      engine.close();
+      closeEngine.run();
     } finally {
       calls.close();
     }
     if (engine.canAwaitLastWrite()) {
-      awaitClosed();
+      awaitClosed(engine.parts().drain().hasBegun() ? CLOSE_PATIENCE.plus(Drain.LIMIT) : CLOSE_PATIENCE);
     }
   }
 
   /** An earlier interrupt is often the reason for closing, so only a new one ends the wait. */
-  private void awaitClosed() {
+  private void awaitClosed(Duration patience) {
     var ended = new CountDownLatch(1);
     closed().thenRun(ended::countDown);
     boolean interrupted = Thread.interrupted();
     try {
-      ended.await(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       interrupted = true;
     }

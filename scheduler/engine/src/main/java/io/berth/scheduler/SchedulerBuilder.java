@@ -129,7 +129,10 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** Runs work of plugins that would occupy the scheduler's thread. In tests, prefer {@link #singleThreaded}. */
+  /**
+   * Runs the plugins' computations and blocking calls, in place of the scheduler's own threads and its limit for each plugin. In tests,
+   * prefer {@link #singleThreaded}.
+   */
   public SchedulerBuilder workExecutor(Executor value) {
     workExecutor = Objects.requireNonNull(value, "workExecutor");
     return this;

@@ -1,5 +1,6 @@
 package io.berth.scheduler;
 
+import io.berth.framework.internal.Polls;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.waiting.WaitReason;
@@ -21,6 +22,11 @@ final class SchedulerInternals implements SchedulerAccess {
   @Override
   public boolean hasPodGroupSources(Scheduler scheduler) {
     return scheduler.engine().parts().podGroups().hasSources();
+  }
+
+  @Override
+  public Polls polls(Scheduler scheduler) {
+    return scheduler.engine().parts().polls();
   }
 
   @Override

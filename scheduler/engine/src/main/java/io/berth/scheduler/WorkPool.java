@@ -14,19 +14,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work executor, with a count of each plugin's running and waiting calls. Thread-safe.
+ * The executors for computations and blocking calls, with a count of each plugin's running and waiting calls. Thread-safe.
  *
  * <p>The pool counts as full when a call has waited ten seconds for a worker. That rule needs no knowledge of the executor's size, so it
- * also holds for an application's own executor, and a burst of quick calls does not meet it. For example, a plugin polls a service that
- * hangs. Its first 16 calls take all workers, and ten seconds after the next call of any plugin, the report names the poller.
+ * also holds for an application's own executor, and a burst of quick calls does not meet it. For example, a plugin calls a service that
+ * hangs. Its first calls use up its limit, and ten seconds after its next call, the report names the plugin.
  */
 final class WorkPool {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private final Executor executor;
+  private final Executor work;
+  private final Function<String, Executor> blockingByPlugin;
   private final Timers timers;
   private final SchedulerMetrics metrics;
   // All of these are guarded by this.
@@ -69,8 +71,9 @@ final class WorkPool {
     }
   }
 
-  WorkPool(Executor executor, Timers timers, SchedulerMetrics metrics) {
-    this.executor = executor;
+  WorkPool(Executor work, Function<String, Executor> blockingByPlugin, Timers timers, SchedulerMetrics metrics) {
+    this.work = work;
+    this.blockingByPlugin = blockingByPlugin;
     this.timers = timers;
     this.metrics = metrics;
   }
@@ -80,12 +83,17 @@ final class WorkPool {
     warnings = log;
   }
 
-  /** Returns the executor whose tasks count as calls of this plugin. */
+  /** Returns the work executor, whose tasks count as calls of this plugin. */
   Executor of(String plugin) {
-    return task -> submit(plugin, task);
+    return task -> submit(work, plugin, task);
   }
 
-  private void submit(String plugin, Runnable task) {
+  /** Returns the executor for this plugin's blocking calls. */
+  Executor blockingOf(String plugin) {
+    return task -> submit(blockingByPlugin.apply(plugin), plugin, task);
+  }
+
+  private void submit(Executor executor, String plugin, Runnable task) {
     WaitingCall call = beginWait(plugin);
     try {
       executor.execute(() -> run(call, task));
@@ -152,7 +160,7 @@ final class WorkPool {
         .sorted(Comparator.comparingInt(calls -> -calls.running))
         .map(calls -> calls.running + " of plugin " + calls.plugin).collect(joining(", "));
     String cause = holders.isEmpty() ? "The work executor runs no call of this scheduler; check what else occupies it"
-        : "Running calls: " + holders + ". Give each call a time-out, and start no poll while the last one runs";
+        : "Running calls: " + holders + ". Give each call a time-out, and poll with Handle.poll";
     return Optional.of("no worker is free for blocking calls, and one of plugin " + waiting.iterator().next().calls.plugin
         + " has waited for " + longestWait().toSeconds() + " s. " + cause);
   }

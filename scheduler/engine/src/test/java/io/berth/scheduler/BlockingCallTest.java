@@ -3,7 +3,7 @@ package io.berth.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.internal.BlockingCall;
-import io.berth.scheduler.internal.runtime.CancellationSource;
+import io.berth.framework.internal.CancellationSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

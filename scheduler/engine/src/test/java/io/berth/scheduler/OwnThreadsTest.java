@@ -46,6 +46,7 @@ class OwnThreadsTest {
     CompletableFuture<String> late = new CompletableFuture<>();
     time.schedulingExecutor().execute(() -> late.complete("ran"));
     time.workExecutor().execute(() -> late.complete("ran"));
+    time.blockingExecutor("Late").execute(() -> late.complete("ran"));
     time.timers().schedule(Duration.ZERO, () -> late.complete("ran"));
 
     assertThat(late).isNotDone();

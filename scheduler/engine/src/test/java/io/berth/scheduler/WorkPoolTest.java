@@ -28,7 +28,7 @@ final class WorkPoolTest {
   private final RecordingMetrics metrics = new RecordingMetrics();
   private final List<String> warnings = new ArrayList<>();
   private final Queue<Runnable> queued = new ArrayDeque<>();
-  private final WorkPool pool = new WorkPool(queued::add, time, metrics);
+  private final WorkPool pool = new WorkPool(queued::add, _ -> queued::add, time, metrics);
 
   private record Starting(String name, CompletableFuture<Void> started) implements LifecycleExtensions {
     @Override
@@ -42,7 +42,7 @@ final class WorkPoolTest {
   }
 
   @Test
-  void hangingCallsOnAllWorkersFailReadinessAndNotLiveness() throws InterruptedException {
+  void aPluginAtItsLimitStarvesNoOtherAndFailsReadinessButNotLiveness() throws InterruptedException {
     Map<String, Handle> handles = new HashMap<>();
     var started = new CompletableFuture<Void>();
     var profile = profile("default-scheduler");
@@ -52,31 +52,34 @@ final class WorkPoolTest {
         return new Starting(name, started);
       });
     }
-    var entered = new CountDownLatch(16);
+    var entered = new CountDownLatch(64);
     var answer = new CompletableFuture<String>();
     SchedulerBuilder builder = Scheduler.builder().cluster(new FakeCluster()).profile(profile.build()).timers(time).metrics(metrics);
     try (Scheduler scheduler = builder.build()) {
       scheduler.start();
       assertThat(started.thenCompose(nothing -> scheduler.call(() -> "idle"))).succeedsWithin(ofSeconds(30));
-      for (int i = 0; i < 16; i++) {
+      for (int i = 0; i < 64; i++) {
         handles.get("Telemetry").blocking(() -> {
           entered.countDown();
           return answer.get();
         });
       }
       entered.await();
-      CompletionStage<String> approval = handles.get("Approval").blocking(() -> "approved");
+      CompletionStage<String> further = handles.get("Telemetry").blocking(() -> "sent");
+      assertThat(handles.get("Approval").blocking(() -> Thread.currentThread().isVirtual())).succeedsWithin(ofSeconds(30)).isEqualTo(true);
+      assertThat(CompletableFuture.supplyAsync(() -> Thread.currentThread().isVirtual(), handles.get("Telemetry").workExecutor()))
+          .succeedsWithin(ofSeconds(30)).isEqualTo(false);
       time.advance(ofSeconds(9));
       assertThat(scheduler.notReadyReason()).isEmpty();
       time.advance(ofSeconds(1));
 
-      assertThat(scheduler.notReadyReason().orElseThrow()).contains("plugin Approval has waited for 10 s", "16 of plugin Telemetry");
+      assertThat(scheduler.notReadyReason().orElseThrow()).contains("plugin Telemetry has waited for 10 s", "64 of plugin Telemetry");
       assertThat(scheduler.call(scheduler::problem)).succeedsWithin(ofSeconds(30)).isEqualTo(Optional.empty());
-      assertThat(metrics.value("berth_blocking_calls", "Telemetry", "running")).isEqualTo(16);
-      assertThat(metrics.value("berth_blocking_calls", "Approval", "waiting")).isEqualTo(1);
+      assertThat(metrics.value("berth_blocking_calls", "Telemetry", "running")).isEqualTo(64);
+      assertThat(metrics.value("berth_blocking_calls", "Telemetry", "waiting")).isEqualTo(1);
 
       answer.complete("late");
-      assertThat(approval).succeedsWithin(ofSeconds(30));
+      assertThat(further).succeedsWithin(ofSeconds(30));
       assertThat(scheduler.notReadyReason()).isEmpty();
     }
   }
@@ -114,7 +117,7 @@ final class WorkPoolTest {
   void aCallThatTheExecutorRejectsDoesNotWait() {
     var rejecting = new WorkPool(task -> {
       throw new RejectedExecutionException();
-    }, time, metrics);
+    }, _ -> queued::add, time, metrics);
 
     assertThatThrownBy(() -> rejecting.of("Approval").execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
     time.advance(ofSeconds(60));

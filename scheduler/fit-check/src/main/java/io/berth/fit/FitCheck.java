@@ -8,6 +8,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.watches.BorrowedWatch;
 import io.berth.objects.internal.watches.RemoteWatch;
@@ -91,6 +92,7 @@ public final class FitCheck implements AutoCloseable {
       SchedulerAccess.get().setClock(settings, builder.clock);
     }
     scheduler = settings.build();
+    givePolled(builder.polled);
     dryRun = SchedulerAccess.get().dryRun(scheduler);
     FitAdmission admission = new FitAdmission(dryRun);
     var quotas = new FitQuotas(dryRun);
@@ -101,6 +103,17 @@ public final class FitCheck implements AutoCloseable {
     context = new Evaluation.Context(scheduler, dryRun, admission, quotas, new GivenObjects(dryRun.watches(), dryRun.timers()), profiles,
         builder.featureGates, builder.toleratesExtendedResources, random,
         () -> Stream.concat(gaps.stream(), borrowed.stream().flatMap(watch -> watch.gap().stream())).toList());
+  }
+
+  private void givePolled(Map<String, Object> values) {
+    Polls polls = SchedulerAccess.get().polls(scheduler);
+    values.forEach(polls::give);
+    try {
+      polls.checkGivenNames();
+    } catch (IllegalArgumentException e) {
+      scheduler.close();
+      throw e;
+    }
   }
 
   private void opened(ClusterEvents.Watch watch) {
@@ -282,6 +295,7 @@ public final class FitCheck implements AutoCloseable {
   /** A builder of checks. Give it the profiles and gates of the scheduler that will place the pods. Not thread-safe. */
   public static final class Builder {
     private final List<Profile> profiles = new ArrayList<>();
+    private final Map<String, Object> polled = new LinkedHashMap<>();
     private FeatureGates featureGates = FeatureGates.defaults();
     private @Nullable EffectiveRequests effectiveRequests;
     private @Nullable Boolean toleratesExtendedResources;
@@ -313,6 +327,15 @@ public final class FitCheck implements AutoCloseable {
      */
     public Builder clock(InstantSource value) {
       clock = requireNonNull(value, "clock");
+      return this;
+    }
+
+    /**
+     * Gives a value that a plugin {@linkplain io.berth.framework.Handle#poll polls}, in place of its source. Otherwise the check polls as
+     * a scheduler does, and its answers have a doubt while the source fails. A name that no plugin polls makes the profile invalid.
+     */
+    public Builder withPolled(String name, Object value) {
+      polled.put(requireNonNull(name, "name"), requireNonNull(value, "value"));
       return this;
     }
 

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -77,6 +78,7 @@ public final class Scenario {
   private final List<Consumer<Stage>> steps = new ArrayList<>();
   private final Set<PluginFactory> givenFactories = new HashSet<>();
   private final Map<Feature, Boolean> givenGates = new LinkedHashMap<>();
+  private final Map<String, Object> polled = new LinkedHashMap<>();
   private final PluginFaults faults = new PluginFaults();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
@@ -243,6 +245,15 @@ public final class Scenario {
    */
   public Scenario withStoredState() {
     storesState = true;
+    return this;
+  }
+
+  /**
+   * Gives a value from the start, in place of the source that a plugin {@linkplain io.berth.framework.Handle#poll polls}.
+   * {@link Stage#setPolled} changes it. Without it, the source is polled in virtual time. The run fails if no plugin polls this name.
+   */
+  public Scenario withPolled(String name, Object value) {
+    polled.put(name, Objects.requireNonNull(value, "value"));
     return this;
   }
 
@@ -430,6 +441,7 @@ public final class Scenario {
         world.storeState();
       }
       furtherProfiles.forEach(world::addProfile);
+      polled.forEach(world::setPolled);
       if (input == null) {
         createObjects(order, world);
         world.startScheduler();

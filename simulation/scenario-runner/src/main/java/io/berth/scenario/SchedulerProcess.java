@@ -74,7 +74,7 @@ final class SchedulerProcess implements Executor, Timers {
   void closeAfterCrash() {
     List<Runnable> tasks = new ArrayList<>();
     closingTasks = tasks;
-    scheduler.close();
+    scheduler.closeNow();
     closingTasks = null;
     tasks.forEach(Runnable::run);
   }

@@ -142,6 +142,16 @@ public final class Stage {
     return this;
   }
 
+  /**
+   * Sets a value that a plugin {@linkplain io.berth.framework.Handle#poll polls}, whose source is not asked from now on.
+   *
+   * @throws IllegalArgumentException if no plugin polls this name
+   */
+  public Stage setPolled(String name, Object value) {
+    world.setPolled(name, Objects.requireNonNull(value, "value"));
+    return this;
+  }
+
   /** The scheduler ends from one moment to the next. */
   public Stage crashScheduler() {
     world.crashScheduler();

@@ -2,10 +2,12 @@ package io.berth.scenario;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodNominator;
+import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Polls;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.noderesources.NodeResourcesFit;
@@ -34,8 +36,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -89,6 +94,7 @@ public final class World implements AutoCloseable {
   private @Nullable SchedulerProcess process;
   private int starts;
   private boolean replacing;
+  private final Map<String, Object> polled = new LinkedHashMap<>();
   private boolean storesState;
 
   /** A world without a scheduler yet; the kubelets work. It fails for a plugin's exception or wrong signature, as a scenario does. */
@@ -205,6 +211,21 @@ public final class World implements AutoCloseable {
     storesState = true;
   }
 
+  /** Gives a polled value to the running scheduler, and to all later ones. */
+  void setPolled(String name, Object value) {
+    polled.put(name, value);
+    if (process != null) {
+      givePolled(Map.of(name, value));
+      process.scheduler.schedulingExecutor().execute(() -> {}); // a cycle begins only after a task
+    }
+  }
+
+  private void givePolled(Map<String, Object> values) {
+    Polls polls = Polls.of(handle());
+    values.forEach(polls::give);
+    polls.checkGivenNames();
+  }
+
   Scheduler buildScheduler(List<Profile> witnessed, Consumer<SchedulerBuilder> ports) {
     Consumer<SchedulerBuilder> wiring = storesState ? ports.andThen(builder -> builder.storedState("kube-system", "berth-state")) : ports;
     if (manifests != null) {
@@ -281,6 +302,7 @@ public final class World implements AutoCloseable {
     process = new SchedulerProcess(this, settings, chance.apply(settings.seed() + 31L * starts++));
     unwritten.clear();
     Scheduler scheduler = process.scheduler;
+    givePolled(polled);
     ShortcutCheck.reportTo(scheduler.room(), message -> violated("shortcut", message));
     if (pluginFaults != null) {
       pluginFaults.schedulerBuilt(this, scheduler);
@@ -300,9 +322,10 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** The scheduler is told to end, and another one is started at once; with a stored state, as soon as the first has written it. */
+  /** The scheduler is told to end, and another one is started as soon as the first has ended its binding cycles and stored its state. */
   public void replaceScheduler() {
     Scheduler old = scheduler();
+    boolean awaitsEnd = old != null && (storesState || hasBindingCycles(old));
     if (old != null) {
       engineInvariants.check(this);
       story.tell("scheduler is closed");
@@ -310,11 +333,16 @@ public final class World implements AutoCloseable {
       process = null;
     }
     Scheduler next = createScheduler();
-    if (old != null && storesState) {
+    if (old != null && awaitsEnd) {
       old.closed().thenRun(next::start);
     } else {
       next.start();
     }
+  }
+
+  private static boolean hasBindingCycles(Scheduler scheduler) {
+    var stages = EnumSet.of(PodWait.Stage.PERMIT, PodWait.Stage.PRE_BIND, PodWait.Stage.BIND);
+    return scheduler.queue().waits().stream().anyMatch(wait -> stages.contains(wait.stage()));
   }
 
   /** A plugin of the scheduler wants the pod tried at once. */

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -216,6 +217,17 @@ public final class WhatIf {
   /** Returns a copy in which each profile is changed, whichever configuration it comes from. */
   public WhatIf withProfiles(Consumer<Profile.Builder> change) {
     return with(copy -> copy.profileChanges = plus(copy.profileChanges, List.of(change)));
+  }
+
+  /**
+   * Returns a copy that has this value in place of the source that a plugin {@linkplain io.berth.framework.Handle#poll polls}. Otherwise
+   * each question asks the source once, and a failure is among its {@linkplain Answer#pluginExceptions exceptions}. A name that no plugin
+   * polls is invalid input.
+   */
+  public WhatIf withPolled(String name, Object value) {
+    Map<String, Object> values = new TreeMap<>(setup.polled);
+    values.put(name, Objects.requireNonNull(value, "value"));
+    return with(copy -> copy.polled = values);
   }
 
   /** Returns a copy that places pods as if they had no volumes, for an input without claims, volumes and storage classes. */

@@ -127,6 +127,10 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
             Wakeups.replaceObjects(bench, otherObjects(bench.random()));
             compare(bench, shaped, answers);
           }
+          PodInfo last = randomPod(bench);
+          compare(bench, last, answers);
+          awaitPeriodicTask(bench);
+          compare(bench, last, answers);
         });
   }
 

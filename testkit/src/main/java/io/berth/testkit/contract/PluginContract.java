@@ -11,6 +11,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
+import io.berth.testkit.FakeTimers;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.RandomObjects;
@@ -129,6 +130,17 @@ public abstract class PluginContract<P extends Plugin> {
     assertThat(applied.contains(true) || Long.getLong(SeededCases.SEED_PROPERTY) != null)
         .withFailMessage("no random pod %s; override shapePod, shapeNode or otherObjects to add what the plugin reads", what)
         .isTrue();
+  }
+
+  /** With strict checks, lets time pass until a timer of the plugin has fired, so that a value which it polls by itself can change. */
+  final void awaitPeriodicTask(Bench<?> bench) {
+    FakeTimers time = bench.handle().time();
+    int fired = time.firedTimers();
+    Duration step = Duration.ofSeconds(1);
+    while (usesStrictChecks() && time.waitingTimers() > 0 && time.firedTimers() == fired && step.compareTo(LONGEST_WAIT) < 0) {
+      time.advance(step);
+      step = step.multipliedBy(2);
+    }
   }
 
   static PodInfo randomPod(Bench<?> bench) {

@@ -83,6 +83,10 @@ public abstract class ScoreContract<P extends ScorePlugin> extends PluginContrac
             Wakeups.replaceObjects(bench, otherObjects(bench.random()));
             compare(bench, pod, earlier);
           }
+          PodInfo pod = randomPod(bench);
+          compare(bench, pod, earlier);
+          awaitPeriodicTask(bench);
+          compare(bench, pod, earlier);
         });
   }
 

@@ -16,7 +16,11 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Namespace;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +98,37 @@ final class WrongSignatureContractTest {
         return namespaces(random);
       }
     }.equalSignaturesHaveEqualScores();
+  }
+
+  private record Load(String name, LongSupplier load) implements ScorePlugin, NodeOnly {
+    @Override
+    public long score(CycleState state, PodInfo pod, NodeInfo node) {
+      return load.getAsLong() % 100;
+    }
+  }
+
+  @SuppressWarnings("JUnitMethodInvoked") // the contract's tests are what is tested
+  private static void checkLoad(Function<Handle, LongSupplier> polling) {
+    new ScoreContract<Load>() {
+      @Override
+      protected Load create(Handle handle) {
+        return new Load("Load", polling.apply(handle));
+      }
+    }.equalSignaturesHaveEqualScores();
+  }
+
+  @Test
+  void aSignatureMustCoverWhatAPeriodicTaskChangesButNotWhatTheSchedulerPolls() {
+    var source = new AtomicLong();
+    assertThatThrownBy(() -> checkLoad(handle -> {
+      handle.every(Duration.ofSeconds(30), source::incrementAndGet);
+      return source::get;
+    })).hasStackTraceContaining("of Load").hasStackTraceContaining("scoreSignature");
+
+    checkLoad(handle -> {
+      var polled = handle.poll("load", Duration.ofSeconds(30), Duration.ofSeconds(30), source::incrementAndGet);
+      return () -> polled.latest().orElse(0L);
+    });
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal;
 
 import io.berth.framework.internal.Bridge;
+import io.berth.framework.internal.Polls;
 import io.berth.scheduler.QueueView;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
@@ -23,6 +24,9 @@ public interface SchedulerAccess {
 
   /** Returns whether any profile has a plugin that puts pods into groups. */
   boolean hasPodGroupSources(Scheduler scheduler);
+
+  /** Returns the polled values. */
+  Polls polls(Scheduler scheduler);
 
   /** Takes over a scheduler that has not started. Any thread. */
   DryRunScheduler dryRun(Scheduler scheduler);

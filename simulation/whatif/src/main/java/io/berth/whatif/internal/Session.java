@@ -57,11 +57,13 @@ public final class Session {
   private final Setup setup;
   private final Problems problems;
   private final Renderer renderer;
+  private final PolledValues polled;
 
   public Session(Setup setup, Problems problems) {
     this.setup = setup;
     this.problems = problems;
     this.renderer = new Renderer(setup.wording, problems);
+    this.polled = new PolledValues(setup.polled);
   }
 
   /** Returns the scheduler's configuration with the changes to its profiles. */
@@ -77,7 +79,7 @@ public final class Session {
   private Profile changed(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
     setup.profileChanges.forEach(change -> change.accept(builder));
-    return builder.build();
+    return builder.enable(PolledValues.NAME, polled).build();
   }
 
   /** Returns an empty world, which the caller closes. Reports profiles that do not work together. */

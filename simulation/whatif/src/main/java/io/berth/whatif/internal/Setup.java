@@ -47,6 +47,8 @@ public final class Setup implements Cloneable {
   public String configurationName = "the default profile";
 
   public List<Consumer<Profile.Builder>> profileChanges = List.of();
+  /** The values that replace the sources of polling plugins, by name. */
+  public Map<String, Object> polled = Map.of();
   public boolean ignoreVolumes;
   /** Null to go by the pods of the input. */
   public @Nullable Boolean toleratesExtendedResources;

@@ -32,6 +32,7 @@ final class BindBarrier {
   private Timers.@Nullable Timer timer;
   private @Nullable CycleFailure failure;
   private boolean released;
+  private boolean bindingBegun;
   private boolean ended;
 
   /**
@@ -59,6 +60,15 @@ final class BindBarrier {
 
   boolean isReleased() {
     return released;
+  }
+
+  /** Records that the binding of a member is sent. */
+  void bindingBegins() {
+    bindingBegun = true;
+  }
+
+  boolean hasBindingBegun() {
+    return bindingBegun;
   }
 
   /** Returns the failure that all members share, or {@code null}. */

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BindingCycle implements BindingCall.Progress {
   private static final Logger LOG = LoggerFactory.getLogger(BindingCycle.class);
+  private static final String CLOSED = "the scheduler is closed";
 
   private final BindingCycles cycles;
   private final CycleContext context;
@@ -42,7 +43,10 @@ final class BindingCycle implements BindingCall.Progress {
   private final PodInfo pod;
   private final @Nullable BindBarrier barrier;
   private PreBindPods.@Nullable Entry preBinding;
+  private Runnable abandonPreBind = () -> {};
   private boolean atBarrier;
+  private boolean binding;
+  private boolean ended;
   private @Nullable CycleFailure lostNode;
 
   BindingCycle(BindingCycles cycles, Attempt attempt, PodInfo assumed, @Nullable BindBarrier barrier) {
@@ -99,6 +103,9 @@ final class BindingCycle implements BindingCall.Progress {
   }
 
   private void decided(Status decision, PreBindOutcome preFlight) {
+    if (ended) {
+      return; // the scheduler was closed while the decision was on its way
+    }
     if (decision.isSuccess()) {
       permitted(preFlight);
     } else {
@@ -111,6 +118,10 @@ final class BindingCycle implements BindingCall.Progress {
       // From here on the pod cannot be unschedulable any more, so that no event of the meantime matters to it.
       context.queue().done(attempt.uid());
     }
+    if (cycles.isClosed()) {
+      fail(CycleFailure.error(Status.error(CLOSED)));
+      return;
+    }
     if (!preFlight.status().isSuccess() || (barrier != null && barrier.failure() != null)) {
       prepared();
       return;
@@ -120,8 +131,8 @@ final class BindingCycle implements BindingCall.Progress {
     Cancellation cancellation = entry.cancellation();
     BindingCall call = new BindingCall(attempt.state(), pod, pod.nodeName(), cancellation, this);
     PreBindDeadline deadline = new PreBindDeadline(context);
-    Runnable abandon = attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, deadline));
-    deadline.start(entry, abandon);
+    abandonPreBind = attempt.profile().runPreBindPlugins(call, preFlight, status -> preBound(status, deadline));
+    deadline.start(entry, abandonPreBind);
   }
 
   private void preBound(Status status, PreBindDeadline deadline) {
@@ -135,7 +146,7 @@ final class BindingCycle implements BindingCall.Progress {
 
   /** A member of a pod group waits in its PreBind phase, so that a deletion or a preemption can still cancel it. */
   private void prepared() {
-    if (barrier == null || barrier.isReleased()) {
+    if (barrier == null || barrier.isReleased() || cycles.isClosed()) {
       proceed();
       return;
     }
@@ -184,6 +195,22 @@ final class BindingCycle implements BindingCall.Progress {
     }
   }
 
+  /** Stops the cycle of a closed scheduler, unless it has reached Bind: at once, or else when its PreBind plugins have reacted. */
+  void cancel() {
+    if (ended || binding) {
+      return;
+    }
+    if (preBinding == null || atBarrier) {
+      fail(CycleFailure.error(Status.error(CLOSED)));
+    } else {
+      preBinding.abort(CLOSED);
+    }
+  }
+
+  void abandonPreBind() {
+    abandonPreBind.run();
+  }
+
   /** Stops the cycle, unless the binding has been requested or the cycle has ended with its group. */
   void nodeDeleted() {
     if (cycles.waitOf(uid()) != null) {
@@ -194,12 +221,15 @@ final class BindingCycle implements BindingCall.Progress {
 
   /** A condition of an earlier attempt that is still on its way must not arrive after the binding, which sets it too. */
   private void bind() {
+    binding = true;
     context.holds().release(pod.uid());
     cycles.statuses.whenWritten(pod, this::bindNow);
   }
 
   private void bindNow() {
-    if (cycles.isClosed()) {
+    boolean completesGang = barrier != null && barrier.hasBindingBegun();
+    if (cycles.isClosed() && !(completesGang && cycles.leads())) {
+      fail(CycleFailure.error(Status.error(CLOSED)));
       return;
     }
     if (lostNode != null) {
@@ -210,6 +240,9 @@ final class BindingCycle implements BindingCall.Progress {
     if (problem != null) {
       fail(CycleFailure.error(Status.error("not bound, since the scheduler is not healthy: " + problem)));
       return;
+    }
+    if (barrier != null) {
+      barrier.bindingBegins();
     }
     attempt.profile().runBindPlugins(attempt.state(), pod, pod.nodeName(), this::bound);
   }
@@ -247,7 +280,11 @@ final class BindingCycle implements BindingCall.Progress {
     atBarrier = false;
     end();
     if (cycles.isClosed()) {
-      return; // what is reserved is left to the scheduler that comes next, which may be binding the pod by now
+      if (cycles.leads()) { // otherwise the scheduler that comes next may be binding the pod by now
+        cycles.unreserveAndForget(attempt, pod);
+      }
+      context.queue().done(attempt.uid());
+      return;
     }
     if (lostNode == null && (barrier == null || barrier.failure() == null) && context.health().problem() == null) {
       context.room().bindingFailed(pod, failure.message());
@@ -281,6 +318,7 @@ final class BindingCycle implements BindingCall.Progress {
   }
 
   private void end() {
+    ended = true;
     context.holds().release(pod.uid());
     if (preBinding != null) {
       context.preBindPods().remove(pod.uid());

@@ -8,9 +8,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,10 @@ public final class BindingCycles {
   final PodStatusWriter statuses;
   private final Map<String, BindingCycle> cycles = new LinkedHashMap<>();
   private final Set<String> bound = new LinkedHashSet<>();
-  private boolean closed;
+  private volatile boolean empty = true;
+  private volatile boolean closed;
+  private volatile BooleanSupplier leads = () -> true;
+  private Runnable onEmpty = () -> {};
 
   BindingCycles(CycleContext context, FailureHandler failures, PodStatusWriter statuses) {
     this.context = context;
@@ -50,11 +55,25 @@ public final class BindingCycles {
       barrier.join(cycle);
     }
     cycles.put(assumed.uid(), cycle);
+    empty = false;
     cycle.begin(waits);
   }
 
   void ended(BindingCycle cycle) {
-    cycles.remove(cycle.uid(), cycle);
+    if (cycles.remove(cycle.uid(), cycle) && cycles.isEmpty()) {
+      empty = true;
+      onEmpty.run();
+    }
+  }
+
+  /** Returns whether no cycle is under way. Any thread. */
+  public boolean isEmpty() {
+    return empty;
+  }
+
+  /** Sets the callback for the end of the last cycle. It runs before that cycle's Unreserve or PostBind. */
+  public void whenEmpty(Runnable callback) {
+    onEmpty = callback;
   }
 
   /** Ends the cycles that wait to bind a pod to this node. The pod collector would delete such a pod, and its Job would count a failure. */
@@ -92,10 +111,34 @@ public final class BindingCycles {
     return closed;
   }
 
-  /** Binding cycles go no further than where they are. */
-  void close() {
+  /** Returns whether the scheduler may still act on its pods. */
+  boolean leads() {
+    return leads.getAsBoolean();
+  }
+
+  /**
+   * Lets no further binding begin, except those of a gang whose binding has begun. Any thread.
+   *
+   * @param stillLeads returns false once another scheduler may be binding the pods; nothing is bound or unreserved then
+   */
+  public void stopBinding(BooleanSupplier stillLeads) {
+    leads = stillLeads;
     closed = true;
+  }
+
+  /** Ends the reports about held pods. */
+  void close() {
     context.holds().close();
+  }
+
+  /** Cancels the cycles that wait in Permit, in PreBind or for their gang. Call it after {@link #stopBinding}. */
+  public void cancelAll() {
+    List.copyOf(cycles.values()).forEach(BindingCycle::cancel);
+  }
+
+  /** Stops waiting for the PreBind plugins that have ignored {@link #cancelAll}. */
+  public void abandonPreBinds() {
+    List.copyOf(cycles.values()).forEach(BindingCycle::abandonPreBind);
   }
 
   /** Gives back what the pod holds on its node; false when the cache says that it is not assumed there. */

@@ -88,6 +88,12 @@ public final class HintMap {
       return this;
     }
 
+    /** Registers a further event for a plugin of a profile that has been added. */
+    public Builder event(String schedulerName, String plugin, ClusterEvent<?> event) {
+      byProfile.computeIfAbsent(schedulerName, _ -> new ArrayList<>()).add(new Hint<>(plugin, new ClusterEventWithHint<>(event, null, null)));
+      return this;
+    }
+
     private static boolean mayReject(Plugin plugin) {
       return plugin instanceof PreEnqueuePlugin
           || plugin instanceof PreFilterPlugin

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.PodInPreBind;
+import io.berth.framework.internal.CancellationSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

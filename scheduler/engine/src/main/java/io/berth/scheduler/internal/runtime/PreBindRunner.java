@@ -6,6 +6,7 @@ import io.berth.framework.ExtensionPoint;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
+import io.berth.framework.internal.CancellationSource;
 import io.berth.framework.model.PodInfo;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -9,6 +9,7 @@ import io.berth.framework.Code;
 import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
+import io.berth.framework.internal.CancellationSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

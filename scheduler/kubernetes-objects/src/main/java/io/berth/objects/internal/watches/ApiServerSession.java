@@ -9,4 +9,7 @@ public interface ApiServerSession {
 
   /** Returns the Lease that this process must hold for the session's writes to be sent; empty without an election. */
   Optional<LeaseName> requiredLease();
+
+  /** Returns whether there is such a Lease, and this process does not hold it now. */
+  boolean lacksLease();
 }

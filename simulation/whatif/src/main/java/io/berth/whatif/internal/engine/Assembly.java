@@ -115,7 +115,7 @@ public final class Assembly implements AutoCloseable {
   public void close() {
     closed = true;
     if (scheduler != null) {
-      scheduler.close();
+      scheduler.closeNow();
     }
     while (!closingTasks.isEmpty()) {
       closingTasks.remove().run();

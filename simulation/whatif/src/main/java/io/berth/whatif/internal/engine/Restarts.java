@@ -40,7 +40,7 @@ final class Restarts implements SimulationFeature {
 
   private void restart() {
     storage = storage.copy();
-    assembly.scheduler().close();
+    assembly.scheduler().closeNow();
     buildScheduler.run();
     assembly.time().schedule(OUTAGE, assembly::start);
   }

@@ -1,7 +1,6 @@
-package io.berth.scheduler.internal.runtime;
+package io.berth.framework.internal;
 
 import io.berth.framework.Cancellation;
-import io.berth.framework.internal.PluginExceptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
