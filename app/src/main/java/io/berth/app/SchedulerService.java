@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * <p>The client stays the caller's; close it after the service. Thread-safe.
  */
 public final class SchedulerService implements AutoCloseable {
-  /** How long the scheduler may take to close. */
+  /** How long the scheduler may take to close, unless its own {@code close()} blocks for longer. */
   private static final long PATIENCE_SECONDS = 10;
 
   private final KubernetesClient client;
@@ -177,8 +177,8 @@ public final class SchedulerService implements AutoCloseable {
   }
 
   /**
-   * {@linkplain Scheduler#close Closes} the scheduler, waits up to ten seconds for its binding cycles and last writes, and gives the Lease
-   * back, which may take five more. Idempotent. Do not call it on the scheduler's thread.
+   * {@linkplain Scheduler#close Closes} the scheduler, and waits for its binding cycles and last writes: up to ten seconds, or 22 for a
+   * gang whose binding has begun. Then gives the Lease back, which may take five more. Idempotent. Do not call it on the scheduler's thread.
    */
   @Override
   public void close() {
@@ -211,10 +211,11 @@ public final class SchedulerService implements AutoCloseable {
     if (!stopped) {
       stopped = true;
       monitor.shutdown();
-      CompletableFuture<Boolean> closed = scheduler().closed().thenApply(nothing -> true).toCompletableFuture()
-          .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS); // first, because close() may use up a part of the time
+      CompletableFuture<Void> patience = scheduler().closed().toCompletableFuture()
+          .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS); // first, because close() may use up the time
       scheduler().close();
-      if (closed.join() && leadership != null) {
+      patience.join();
+      if (scheduler().closed().toCompletableFuture().isDone() && leadership != null) {
         leadership.release();
       }
     }

@@ -213,8 +213,9 @@ public interface Handle {
    * plugin's factory, and keep the result.
    *
    * <p>The polls begin when the scheduler becomes the leader. Until each value has its first answer or its time-out has passed, no plugin
-   * is {@linkplain LifecycleExtensions#start started} and no pod of any profile is tried. A failed call is repeated each second during that
-   * time, and later after the period. Tests and simulations can give the value with {@code withPolled}.
+   * is {@linkplain LifecycleExtensions#start started} and no pod of any profile is tried, not even a system-critical one. So keep the
+   * time-out to seconds. A failed call is repeated each second during that time, and later after the period. Tests and simulations can give
+   * the value with {@code withPolled}.
    *
    * @param name identifies the value in metrics and tests. All plugins and profiles that use this name share the first caller's source
    * @param period the pause between two calls, which never overlap

@@ -17,7 +17,8 @@ public interface Polled<T> {
 
   /**
    * Returns how old the latest answer was when the last poll ended. That is zero while the source answers, and grows with each failed poll.
-   * Without any answer, it counts from the first poll. A value that a test or a simulation has given does not age.
+   * It stands still between polls, so that a result which rests on it can be cached; the true age is higher by up to a period and a
+   * time-out. Without any answer, it counts from the first poll. A value that a test or a simulation has given does not age.
    */
   Duration age();
 }

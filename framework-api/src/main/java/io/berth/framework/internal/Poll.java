@@ -41,6 +41,8 @@ final class Poll<T> implements Polled<T> {
   private @Nullable Map<String, Callable<?>> outcomes;
   private volatile Optional<T> latest = Optional.empty();
   private volatile Duration age = Duration.ZERO;
+  /** Until a plugin has read the age, no decision rests on it, and a failed poll need not clear caches or wake pods. */
+  private volatile boolean ageMatters;
   private volatile boolean awaited;
   private long answeredAtNanos;
   private @Nullable Throwable lastFailure;
@@ -78,6 +80,7 @@ final class Poll<T> implements Polled<T> {
 
   @Override
   public Duration age() {
+    ageMatters = true;
     return age;
   }
 
@@ -220,7 +223,7 @@ final class Poll<T> implements Polled<T> {
     if (lastFailure != null) {
       LOG.info("the source of the polled value {} answers again", settings.name());
     }
-    boolean changes = lastFailure != null || !latest.equals(Optional.of(value));
+    boolean changes = (ageMatters && lastFailure != null) || !latest.equals(Optional.of(value));
     latest = Optional.of(value);
     age = Duration.ZERO;
     answeredAtNanos = handle.timers().nanoTime();
@@ -239,7 +242,9 @@ final class Poll<T> implements Polled<T> {
     }
     lastFailure = failure;
     age = Duration.ofNanos(handle.timers().nanoTime() - answeredAtNanos);
-    announceChange();
+    if (ageMatters) {
+      announceChange();
+    }
   }
 
   private void announceChange() {

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,24 +29,26 @@ import org.slf4j.LoggerFactory;
  * undo their work. It ends when no cycle is left, and the blocking calls and writes that plugins have begun meanwhile have ended.
  *
  * <p>Three limits keep it short. First, PreBind calls that ignore their cancellation are abandoned. Then the writes stop, so that bindings
- * which still wait in the client fail, and their pods are unreserved. Last, the scheduler ends whatever is left.
+ * which still wait in the client fail, and their pods are unreserved. Last, the scheduler ends whatever is left. While a gang is being
+ * bound, the last two limits are as late as a pod's default grace period of 30 seconds allows. The Lease is renewed meanwhile.
  *
  * <p>Without the Lease there is no such time, and nothing is unreserved, because the next leader may be binding the same pods. Thread-safe.
  */
 final class Drain {
-  static final Duration LIMIT = Duration.ofSeconds(7);
-
   private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
   private static final Duration PRE_BIND_LIMIT = Duration.ofSeconds(3);
   private static final Duration WRITES_LIMIT = Duration.ofSeconds(5);
+  private static final Duration WRITES_LIMIT_FOR_GANGS = Duration.ofSeconds(18);
+  private static final Duration TIME_AFTER_WRITES = Duration.ofSeconds(2);
 
   private final ClusterSession session;
   private final SchedulingThread thread;
   private final Timers timers;
   private final List<Timers.Timer> limits = new ArrayList<>(); // guarded by this
   private final AtomicInteger openWork = new AtomicInteger();
+  private final CountDownLatch over = new CountDownLatch(1);
   private volatile boolean begun;
-  private volatile boolean givenUp;
+  private volatile boolean bindsGang;
   // These two are confined to the scheduler's thread.
   private @Nullable Runnable afterwards;
   private Runnable onWorkEnded = () -> {};
@@ -57,7 +61,7 @@ final class Drain {
 
   /** Returns whether the scheduler may still act on its pods. */
   boolean leads() {
-    return !givenUp && !(session instanceof ApiServerSession remote && remote.lacksLease());
+    return over.getCount() > 0 && !(session instanceof ApiServerSession remote && remote.lacksLease());
   }
 
   boolean hasBegun() {
@@ -76,18 +80,38 @@ final class Drain {
     }
     try {
       // These steps must also run if the application has ended its executor meanwhile.
-      limits.add(timers.schedule(PRE_BIND_LIMIT, () -> thread.executeClosingTask(bindings::abandonPreBinds)));
-      limits.add(timers.schedule(WRITES_LIMIT, session::stopWrites));
-      limits.add(timers.schedule(LIMIT, () -> giveUp(bindings)));
+      limits.add(timers.schedule(PRE_BIND_LIMIT, () -> thread.executeClosingTask(() -> {
+        bindings.abandonPreBinds();
+        bindsGang = bindings.isBindingGang();
+      })));
+      limits.add(timers.schedule(WRITES_LIMIT, unlessBindingGang(session::stopWrites)));
+      limits.add(timers.schedule(WRITES_LIMIT.plus(TIME_AFTER_WRITES), unlessBindingGang(() -> giveUp(bindings))));
+      limits.add(timers.schedule(WRITES_LIMIT_FOR_GANGS, session::stopWrites));
+      limits.add(timers.schedule(WRITES_LIMIT_FOR_GANGS.plus(TIME_AFTER_WRITES), () -> giveUp(bindings)));
       begun = true;
     } catch (RejectedExecutionException e) {
       LOG.warn("the application's timers have ended before the scheduler was closed, so it cannot wait for its binding cycles");
     }
   }
 
+  private Runnable unlessBindingGang(Runnable step) {
+    return () -> {
+      if (!bindsGang || !leads()) {
+        step.run();
+      }
+    };
+  }
+
+  /** Blocks until the drain is over, if it has begun. Not for the scheduler's thread. */
+  void await() throws InterruptedException {
+    if (begun) {
+      var _ = over.await(WRITES_LIMIT_FOR_GANGS.plus(TIME_AFTER_WRITES).toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
   /** Ends the wait. From now on, no pod is bound or unreserved. */
   void giveUp(BindingCycles bindings) {
-    givenUp = true;
+    over.countDown();
     if (begun) {
       thread.executeClosingTask(() -> endIfDone(bindings));
     }
@@ -112,7 +136,7 @@ final class Drain {
       LOG.warn("the scheduler ends with {} binding cycles and {} calls of plugins unfinished", bindings.uids().size(), openWork.get());
     }
     bindings.abandonPreBinds();
-    givenUp = true;
+    over.countDown();
     cancelLimits();
     task.run();
   }

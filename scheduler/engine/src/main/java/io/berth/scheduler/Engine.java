@@ -1,10 +1,8 @@
 package io.berth.scheduler;
 
-import io.berth.framework.BindPlugin;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
-import io.berth.framework.PreBindPlugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
 import io.berth.framework.QueueSortPlugin;
@@ -13,7 +11,6 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.Polls;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PlacementFeasiblePlugin;
@@ -88,8 +85,6 @@ final class Engine {
   private final SchedulerOptions options;
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
   private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
-  /** The handles that must not write during a {@link Drain}, since they would evict for cycles that no longer run. */
-  private final List<ProfileHandle> outsideBinding = new ArrayList<>();
   private final SchedulingQueue queue;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
@@ -119,7 +114,6 @@ final class Engine {
       var roomHandle = new ProfileHandle(profile.schedulerName(), "RoomService", parts);
       parts.roomHandles().put(profile.schedulerName(), roomHandle);
       handles.add(roomHandle);
-      outsideBinding.add(roomHandle);
       created.add(create(profile));
     }
     created.forEach(each -> handles.addAll(load(each))); // only now is it known whether any profile has queues
@@ -205,9 +199,6 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
-    plugins.all().stream()
-        .filter(plugin -> !BuiltInPlugin.isCustom(plugin) && !(plugin instanceof PreBindPlugin || plugin instanceof BindPlugin))
-        .forEach(plugin -> outsideBinding.add(handles.get(plugin.name())));
     CustomLimits custom = services.customLimits;
     plugins.all().forEach(plugin -> custom.addWatches(plugin, watched.scopesOf(plugin)));
     plugins.addTo(custom, name);
@@ -401,6 +392,11 @@ final class Engine {
   /** The whole scheduler waits for polled values. A gate for pods would not stop the takeover and the searches for victims. */
   private void leaveStandby() {
     parts.polls().start();
+    List<String> awaited = parts.polls().awaited();
+    if (!awaited.isEmpty()) {
+      DecisionLog.at(Level.INFO, LoggerFactory.getLogger(Scheduler.class), parts.timers())
+          .log("no pod is tried until these polled values have their first answer or time out: {}", String.join(", ", awaited));
+    }
     services.storedState.read(() -> parts.polls().afterFirstAnswers(() -> {
       standby = false;
       if (watches.isSettled()) {
@@ -578,13 +574,12 @@ final class Engine {
   void close() {
     parts.health().closed();
     BindingCycles bindings = cycle.bindings();
-    bindings.stopBinding(parts.drain()::leads);
+    bindings.stopBinding(parts.drain()::leads); // first, so that a cycle which the drain does not see cannot bind
     parts.drain().begin(bindings);
     try {
       parts.lifecycle().close(this::stopAndDrain); // first, or the engine would report the dropped writes
     } finally {
-      outsideBinding.forEach(ProfileHandle::stopWrites);
-      stopWritesUnlessDraining();
+      stopNeedlessWrites();
     }
     if (parts.ownThreads() != null) {
       parts.ownThreads().interruptStuckTasks(parts.thread(), parts.lifecycle()::isEnding);
@@ -596,15 +591,16 @@ final class Engine {
     close();
   }
 
-  private void stopWritesUnlessDraining() {
+  /** The room service would evict for pods that get no further cycle. All other writes stay open during the drain. */
+  private void stopNeedlessWrites() {
+    parts.roomHandles().values().forEach(ProfileHandle::stopWrites);
     if (!parts.drain().needsWrites()) {
       parts.cluster().stopWrites();
     }
   }
 
   private void stopAndDrain() {
-    stopWritesUnlessDraining();
-    parts.drain().begin(cycle.bindings()); // the cycle that was running at the close may have reserved a pod since
+    stopNeedlessWrites();
     try {
       stop();
     } finally {

@@ -67,7 +67,7 @@ record EngineParts(
     Nominator nominator,
     SchedulerServices services,
     PluginsEngineView view,
-    Map<String, Handle> roomHandles,
+    Map<String, ProfileHandle> roomHandles,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
     Duration preBindTimeout,
@@ -97,7 +97,7 @@ record EngineParts(
     SchedulerCache cache = new SchedulerCache(metrics);
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
-    Map<String, Handle> roomHandles = new LinkedHashMap<>();
+    Map<String, ProfileHandle> roomHandles = new LinkedHashMap<>();
     Supplier<Handle> anyHandle = () -> roomHandles.values().iterator().next();
     ClusterSession session = Objects.requireNonNull(builder.cluster).openSession();
     var nominator = new Nominator(pods::isWaiting, nodeChanges);

@@ -264,9 +264,10 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Stops the scheduler in an orderly way. No cycle begins. Pods whose binding has not been sent are unreserved, after their PreBind has
-   * been cancelled, but a gang whose binding has begun is bound to its end. The scheduler waits up to seven seconds for that, and for the
-   * blocking calls and writes that plugins start meanwhile. If no pod is being bound, or its {@code LeaderElection} has lost the Lease,
-   * this method does the same as {@link #closeNow}. The cluster and its client stay open. Idempotent. Any thread.
+   * been cancelled, but a gang whose binding has begun is bound to its end. The scheduler waits for that, and for the blocking calls and
+   * writes that plugins start meanwhile: up to seven seconds, or 20 for such a gang. If no pod is being bound, or its
+   * {@code LeaderElection} has lost the Lease, this method does the same as {@link #closeNow}. The cluster and its client stay open.
+   * Idempotent. Any thread.
    *
    * <p>A scheduler that runs on its own threads in real time blocks the caller for that wait, and up to two more seconds for the last write
    * of its {@linkplain SchedulerBuilder#storedState stored state}, so the client may be closed next. Otherwise, and on the scheduler's
@@ -294,17 +295,18 @@ public final class Scheduler implements AutoCloseable {
       calls.close();
     }
     if (engine.canAwaitLastWrite()) {
-      awaitClosed(engine.parts().drain().hasBegun() ? CLOSE_PATIENCE.plus(Drain.LIMIT) : CLOSE_PATIENCE);
+      awaitClosed();
     }
   }
 
   /** An earlier interrupt is often the reason for closing, so only a new one ends the wait. */
-  private void awaitClosed(Duration patience) {
+  private void awaitClosed() {
     var ended = new CountDownLatch(1);
     closed().thenRun(ended::countDown);
     boolean interrupted = Thread.interrupted();
     try {
-      ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+      engine.parts().drain().await();
+      ended.await(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       interrupted = true;
     }

@@ -27,6 +27,7 @@ import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.watches.ApiServerSession;
 import io.berth.scheduler.fake.FakeCluster;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +55,8 @@ final class CloseScenarioTest {
   private boolean obeysCancellation = true;
   private boolean lacksLease;
 
-  private final class Disk implements ReservePlugin, AutoCloseable {
+  /** Counts as built in and has no PreBind, like a plugin with whose handle the shared writer of claims may have been created. */
+  private final class Disk implements ReservePlugin, BuiltInPlugin, AutoCloseable {
     private final Handle handle;
 
     Disk(Handle handle) {
@@ -150,6 +153,40 @@ final class CloseScenarioTest {
   }
 
   @Test
+  void onOwnThreadsTheCloseInterruptsPreBindAndReturnsWhenTheWorkIsUndone() throws InterruptedException {
+    var entered = new CountDownLatch(1);
+    var detached = new CompletableFuture<String>();
+    undo = (handle, pod) -> handle.blocking(pod::name).thenAccept(detached::complete);
+    Profile profile = profile("default-scheduler").enable("Disk", Disk::new)
+        .enable("Attach", handle -> preBind("Attach", PreFlightDecision.run(), (pod, cancellation) -> handle.blocking(cancellation, () -> {
+          entered.countDown();
+          return attaching.get();
+        }))).build();
+    var cluster = new FakeCluster();
+    cluster.put(node("n1").obj());
+    cluster.put(pod("p").obj());
+
+    try (Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).build()) {
+      scheduler.start();
+      entered.await();
+    }
+
+    assertThat(detached).isCompletedWithValue("p");
+  }
+
+  @Test
+  void theRoomServiceEvictsNoPodDuringTheWait() {
+    obeysCancellation = false;
+    SchedulerHarness harness = inPreBind(builder -> builder);
+    assertThat(close(harness)).isNotDone();
+
+    Handle room = harness.scheduler().engine().parts().roomHandles().get("default-scheduler");
+    room.writes().delete(ObjectRef.of(ResourceKind.PODS, harness.cluster.pod("p")));
+
+    assertThat(harness.cluster.podNames()).containsExactly("p");
+  }
+
+  @Test
   void pluginsThatNeverAnswerDelayTheCloseBySevenSeconds() {
     obeysCancellation = false;
     undo = (handle, pod) -> handle.blocking(() -> "never runs");
@@ -229,22 +266,43 @@ final class CloseScenarioTest {
     assertThat(cluster.harness.cluster.bindings()).isEmpty();
   }
 
-  @Tag("gangs")
-  @Test
-  void aGangWhoseBindingHasBegunIsBoundWhole() {
+  private GangCluster gangWithTwoOfThreeBound() {
     Plugin slowBind = new SlowBind("SlowBind", attaching);
     GangCluster cluster = new GangCluster(
         profile -> profile.enable("Disk", Disk::new).firstAt(ExtensionPoint.BIND, List.of("SlowBind")), slowBind)
         .nodesWithCpus(1, 1, 1).add(gang("g", 3)).add(members("g", 3));
     assertThat(cluster.nodesOf("g")).hasSize(2);
+    return cluster;
+  }
+
+  @Tag("gangs")
+  @Test
+  void aGangWhoseBindingHasBegunIsBoundWholeEvenIfThatTakesLong() {
+    GangCluster cluster = gangWithTwoOfThreeBound();
     CompletableFuture<Void> closed = close(cluster.harness);
 
+    cluster.harness.time.advance(ofSeconds(17));
     attaching.complete(Status.SKIP);
     cluster.harness.time.run();
 
     assertThat(closed).isCompleted();
     assertThat(cluster.nodesOf("g")).hasSize(3);
     assertThat(calls).containsExactly("close");
+  }
+
+  @Tag("gangs")
+  @Test
+  void aGangDelaysTheCloseByTwentySecondsAtMost() {
+    GangCluster cluster = gangWithTwoOfThreeBound();
+    CompletableFuture<Void> closed = close(cluster.harness);
+
+    cluster.harness.time.advance(ofSeconds(18));
+    attaching.complete(Status.SKIP);
+    cluster.harness.time.advance(ofSeconds(2));
+
+    assertThat(closed).isCompleted();
+    assertThat(cluster.nodesOf("g")).hasSize(2);
+    assertThat(calls).containsExactly("unreserve g-1", "close");
   }
 
   /** Keeps the binding of {@code g-1} from being sent, as a client's rate limit does. */

@@ -82,6 +82,7 @@ final class PolledScenarioTest {
     SchedulerHarness harness = withHeldCalls().advance(ofSeconds(29));
     assertThat(harness.nodeOf("p")).isEmpty();
     assertThat(harness.scheduler().notReadyReason()).hasValue("waiting for the first answer of the polled value hot");
+    assertThat(harness.scheduler().problem()).isEmpty();
 
     heldCalls.remove().run();
 
@@ -121,6 +122,17 @@ final class PolledScenarioTest {
     source = Set::of;
 
     assertThat(harness.advance(ofSeconds(10)).nodeOf("p")).isEqualTo("n1");
+  }
+
+  @Test
+  void failedPollsRetryThePodsOnlyOfAPluginThatReadsTheAge() {
+    SchedulerHarness harness = withOnePod();
+    source = DOWN;
+    assertThat(harness.advance(ofSeconds(25)).waiting("p").attempts()).isEqualTo(1);
+
+    assertThat(harness.scheduler().plugin(Avoiding.class).nodes().age()).isEqualTo(ofSeconds(20));
+
+    assertThat(harness.advance(ofSeconds(10)).waiting("p").attempts()).isEqualTo(2);
   }
 
   @Test

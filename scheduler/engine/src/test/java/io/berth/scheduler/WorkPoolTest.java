@@ -67,7 +67,7 @@ final class WorkPoolTest {
       entered.await();
       CompletionStage<String> further = handles.get("Telemetry").blocking(() -> "sent");
       assertThat(handles.get("Approval").blocking(() -> Thread.currentThread().isVirtual())).succeedsWithin(ofSeconds(30)).isEqualTo(true);
-      assertThat(CompletableFuture.supplyAsync(() -> Thread.currentThread().isVirtual(), handles.get("Telemetry").workExecutor()))
+      assertThat(CompletableFuture.supplyAsync(() -> Thread.currentThread().isVirtual(), handles.get("Approval").workExecutor()))
           .succeedsWithin(ofSeconds(30)).isEqualTo(false);
       time.advance(ofSeconds(9));
       assertThat(scheduler.notReadyReason()).isEmpty();

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
  * process ends with its exit status instead of the signal's.
  */
 public final class Termination implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** Covers the longest close of a scheduler, and ends within a pod's default grace period of 30 seconds. */
+  private static final Duration PATIENCE = Duration.ofSeconds(28);
 
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch done = new CountDownLatch(1);

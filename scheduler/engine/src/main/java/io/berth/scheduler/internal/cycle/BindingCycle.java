@@ -226,9 +226,13 @@ final class BindingCycle implements BindingCall.Progress {
     cycles.statuses.whenWritten(pod, this::bindNow);
   }
 
+  /** Returns whether the pod belongs to a gang whose binding has begun. */
+  boolean completesGang() {
+    return barrier != null && barrier.hasBindingBegun();
+  }
+
   private void bindNow() {
-    boolean completesGang = barrier != null && barrier.hasBindingBegun();
-    if (cycles.isClosed() && !(completesGang && cycles.leads())) {
+    if (cycles.isClosed() && !(completesGang() && cycles.leads())) {
       fail(CycleFailure.error(Status.error(CLOSED)));
       return;
     }

@@ -71,6 +71,11 @@ public final class BindingCycles {
     return empty;
   }
 
+  /** Returns whether a cycle is left of a gang whose binding has begun. */
+  public boolean isBindingGang() {
+    return cycles.values().stream().anyMatch(BindingCycle::completesGang);
+  }
+
   /** Sets the callback for the end of the last cycle. It runs before that cycle's Unreserve or PostBind. */
   public void whenEmpty(Runnable callback) {
     onEmpty = callback;
