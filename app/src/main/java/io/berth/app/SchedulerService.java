@@ -178,7 +178,7 @@ public final class SchedulerService implements AutoCloseable {
 
   /**
    * {@linkplain Scheduler#close Closes} the scheduler, and waits for its binding cycles and last writes: up to ten seconds, or 22 for a
-   * gang whose binding has begun. Then gives the Lease back, which may take five more. Idempotent. Do not call it on the scheduler's thread.
+   * gang whose binding has begun. Then gives the Lease back, which may take five more. Idempotent. Not for the scheduler's thread.
    */
   @Override
   public void close() {

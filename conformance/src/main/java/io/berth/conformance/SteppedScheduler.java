@@ -159,7 +159,7 @@ final class SteppedScheduler implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.close();
+    scheduler.closeNow();
     settle();
   }
 }

@@ -115,7 +115,7 @@ public sealed interface Action {
   /** A scheduler is started, if none runs. */
   record Start() implements Action {}
 
-  /** The scheduler ends in good order, and another one is started. */
+  /** The scheduler is closed without finishing its binding cycles, and another one is started. */
   record Replace() implements Action {}
 
   /** The kubelets stop. */

@@ -147,7 +147,7 @@ final class Actor {
     } else if (action instanceof Action.Start) {
       world.startScheduler();
     } else if (action instanceof Action.Replace) {
-      world.replaceScheduler();
+      world.replaceSchedulerNow();
     } else if (action instanceof Action.StopKubelets) {
       world.kubelets().stop();
     } else if (action instanceof Action.StartKubelets) {

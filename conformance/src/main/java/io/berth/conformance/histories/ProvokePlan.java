@@ -82,7 +82,7 @@ record ProvokePlan(List<Action> faults, PodSpec pod, int excessMilliCpu, PlanSta
         world.crashScheduler();
         world.startScheduler();
       }
-      case RESTART -> world.replaceScheduler();
+      case RESTART -> world.replaceSchedulerNow();
       case KUBELETS_STOP -> {
         world.kubelets().stop();
         world.time().schedule(Duration.ofSeconds(12), () -> world.kubelets().start());

@@ -325,11 +325,23 @@ public final class World implements AutoCloseable {
   /** The scheduler is told to end, and another one is started as soon as the first has ended its binding cycles and stored its state. */
   public void replaceScheduler() {
     Scheduler old = scheduler();
-    boolean awaitsEnd = old != null && (storesState || hasBindingCycles(old));
+    replaceScheduler(Scheduler::close, storesState || (old != null && hasBindingCycles(old)));
+  }
+
+  /**
+   * The scheduler is {@linkplain Scheduler#closeNow closed at once}, and leaves its binding cycles unfinished. Another one is started at
+   * once; with a stored state, as soon as the first has written it.
+   */
+  public void replaceSchedulerNow() {
+    replaceScheduler(Scheduler::closeNow, storesState);
+  }
+
+  private void replaceScheduler(Consumer<Scheduler> close, boolean awaitsEnd) {
+    Scheduler old = scheduler();
     if (old != null) {
       engineInvariants.check(this);
       story.tell("scheduler is closed");
-      old.close();
+      close.accept(old);
       process = null;
     }
     Scheduler next = createScheduler();

@@ -90,7 +90,8 @@ public final class HintMap {
 
     /** Registers a further event for a plugin of a profile that has been added. */
     public Builder event(String schedulerName, String plugin, ClusterEvent<?> event) {
-      byProfile.computeIfAbsent(schedulerName, _ -> new ArrayList<>()).add(new Hint<>(plugin, new ClusterEventWithHint<>(event, null, null)));
+      byProfile.computeIfAbsent(schedulerName, _ -> new ArrayList<>())
+          .add(new Hint<>(plugin, new ClusterEventWithHint<>(event, null, null)));
       return this;
     }
 
