@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * public TeamQuota(Handle handle) {
+ *   this.handle = handle;
  *   quotas = handle.lister(CONFIG_MAPS.inNamespace(NAMESPACE).named(CONFIG_MAP));
  *   usage = handle.usage(TeamQuota::team);
  *   nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();

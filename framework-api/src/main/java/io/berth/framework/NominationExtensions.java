@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A nominated pod waits for its victims to leave. Without a hold, another pod could take what they free. The scheduler holds the pod's
  * room on its node, so implement this only for a resource that Filter cannot see there, such as a licence for the whole cluster. Record the
- * pod here, and count it against other pods of equal or lower priority in PreFilter or Filter:
+ * pod here. In PreFilter or Filter, count it against each pod for which {@code handle.room().isHeldAgainst(nominated, pod)} is true. Do not
+ * compare priorities instead: a reclaim or plan also holds its room against higher ones, which would take the licence and leave the victims
+ * evicted in vain. {@link io.berth.framework.usage.CountedResource} does all this for a plain amount.
  *
  * <pre>{@code
  * public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All calls come on the scheduler's thread, and must change only the plugin's memory. Only an exception in {@link #prepareNomination}
  * can prevent a nomination. After a restart, {@link #addNomination} is called for each pod whose status names a node.
  *
- * <p>When a nomination is removed, the scheduler raises an {@code AssignedPod/Delete} event for pods of equal or lower priority, unless the
- * pod was placed on its nominated node. Publish other events in a task of {@link Handle#schedulingExecutor()}, because the queue may be
+ * <p>When a nomination is removed, the scheduler raises an {@code AssignedPod/Delete} event for the waiting pods, unless the pod was
+ * placed on its nominated node. Publish other events in a task of {@link Handle#schedulingExecutor()}, because the queue may be
  * changing during a call.
  *
  * <p>A plugin is created for each profile, and only the instance of the nominated pod's profile is called. Keep the holds in an object

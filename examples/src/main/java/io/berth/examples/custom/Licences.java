@@ -32,6 +32,7 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
   private static final String LABEL = "licence";
   private static final StateKey<Holders> HOLDERS = StateKey.of("Licences");
 
+  private final Handle handle;
   private final int count;
   private final Usage<String> usage;
   private final Map<String, PodInfo> nominated;
@@ -51,6 +52,7 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
   public record Args(Optional<Integer> count) {}
 
   public Licences(Handle handle, Args args) {
+    this.handle = handle;
     this.count = args.count().orElse(1);
     this.usage = handle.usage(pod -> needsLicence(pod) && !pod.nodeName().isEmpty() ? LABEL : null);
     this.nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
@@ -72,7 +74,7 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
     }
     Set<String> uids = new HashSet<>();
     usage.charges(LABEL).forEach(charge -> uids.add(charge.pod().uid()));
-    nominated.values().stream().filter(other -> other.priority() >= pod.priority()).forEach(other -> uids.add(other.uid()));
+    nominated.values().stream().filter(other -> handle.room().isHeldAgainst(other, pod)).forEach(other -> uids.add(other.uid()));
     uids.remove(pod.uid());
     state.write(HOLDERS, new Holders(uids));
     return PreFilterDecision.allNodes();

@@ -42,6 +42,7 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Nomin
   private static final String NAMESPACE = "kube-system";
   private static final String CONFIG_MAP = "team-quota";
 
+  private final Handle handle;
   private final Lister<ConfigMap> quotas;
   private final Usage<String> usage;
   private final Counter rejections;
@@ -51,6 +52,7 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Nomin
   private record Nominated(Map<String, PodInfo> pods) {}
 
   public TeamQuota(Handle handle) {
+    this.handle = handle;
     quotas = handle.lister(CONFIG_MAPS.inNamespace(NAMESPACE).named(CONFIG_MAP));
     usage = handle.usage(TeamQuota::team);
     nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
@@ -99,7 +101,7 @@ public final class TeamQuota implements PreEnqueuePlugin, PreFilterPlugin, Nomin
 
   /** A preemptor keeps its part of the quota, or its victims would have left in vain. One that a trial has placed is in the usage. */
   private Resources heldAgainst(PodInfo pod, String team) {
-    return nominated.values().stream().filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()))
+    return nominated.values().stream().filter(other -> handle.room().isHeldAgainst(other, pod))
         .flatMap(other -> Stream.ofNullable(usage.charge(other.uid())))
         .filter(charge -> charge.key().equals(team) && !charge.allocated())
         .map(Charge::amount).reduce(Resources.EMPTY, Resources::plus);

@@ -69,6 +69,24 @@ final class LicencesTest {
         .then(stage -> assertThat(stage.pod("second")).isOn("n1").evictsExactly("loan")).run();
   }
 
+  /** The reclaim's licence is free, but its victim is still leaving when a higher priority arrives. */
+  private static Scenario reclaimBesideAHigherPriority() {
+    return cluster(node("n1").cpu("4"), node("n2").cpu("2")).inThisOrderOnly().kubelets(kubelets -> kubelets.withTerminationDelay(A_WHILE))
+        .with(KaiQueue.of("owner", "").withQuota("cpu", 5000), KaiQueue.of("guest", "").withQuota("cpu", 0))
+        .running(pod("loan").cpu("4").label(QUEUE, "guest").on("n1"), licensed("first").label(QUEUE, "owner").on("n2"))
+        .after(Duration.ofMinutes(3)).arrives(licensed("winner").cpu("4").label(QUEUE, "owner")).after(Duration.ofSeconds(5))
+        .arrives(licensed("higher").priority(10).preemptionPolicy("Never"))
+        .then(stage -> assertThat(stage.pod("higher")).isPendingBecause("no free licence"));
+  }
+
+  @Tag("slow")
+  @Test
+  void aReclaimKeepsItsLicenceFromAHigherPriorityUntilItsWinnerIsDeleted() {
+    reclaimBesideAHigherPriority().after(A_WHILE).then(stage -> assertThat(stage.pod("winner")).isOn("n1").evictsExactly("loan")).run();
+    reclaimBesideAHigherPriority().when("the winner is deleted", stage -> stage.delete("winner")).after(Duration.ofSeconds(15))
+        .then(stage -> assertThat(stage.pod("higher")).isOn("n2")).run();
+  }
+
   @Test
   void aGangThatLacksALicenceTakesNone() {
     cluster(node("n1").cpu("8")).withPodGroups(podGroup("gang", 2)).running(licensed("a").on("n1"))

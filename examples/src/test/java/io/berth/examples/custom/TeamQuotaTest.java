@@ -7,6 +7,10 @@ import static io.berth.testkit.Fixtures.pod;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.PodInfo;
 import io.berth.scenario.Scenario;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
@@ -95,6 +99,22 @@ final class TeamQuotaTest {
         .when("the quota is corrected", stage -> stage.update(quota("2")))
         .then(stage -> assertThat(stage.pod("a")).isOn("n1"))
         .run();
+  }
+
+  @Test
+  void aReclaimKeepsItsPartOfTheQuotaFromAHigherPriority() {
+    var handle = new FakeHandle();
+    handle.objects(ResourceKind.of(ConfigMap.class)).add(quota("1"));
+    handle.cache().nodes(node("n1"));
+    handle.pods(web("winner"));
+    var plugin = new TeamQuota(handle);
+    PodInfo winner = web("winner").info(handle.effectiveRequests());
+    PodInfo higher = web("higher").priority(9).info(handle.effectiveRequests());
+
+    plugin.addNomination(winner, "n1", null);
+    assertThat(plugin.preEnqueue(higher)).isSuccess();
+    handle.room().open(RoomRequest.builder("FairShare", EvictionCause.RECLAIM).place(winner, "n1").build(), new RoomListener() {});
+    assertThat(plugin.preEnqueue(higher)).isUnresolvable();
   }
 
   @Nested

@@ -81,7 +81,11 @@ public interface RoomService {
   /** Returns whether a placed pod is a victim or is terminating, and has not overrun its grace period by 30 s. */
   boolean isLeaving(PodInfo pod);
 
-  /** Returns whether the room of a nominated or reserving pod is held against another pod. */
+  /**
+   * Returns whether the room of a nominated or reserving pod is held against another pod. That is so for equal and lower priorities, and
+   * often for higher ones, as after a reclaim. A plugin that {@linkplain io.berth.framework.NominationExtensions holds a resource of its
+   * own} asks this for each nominated pod. No room is held against the holder itself.
+   */
   boolean isHeldAgainst(PodInfo holder, PodInfo other);
 
   /** Adds a listener for all requests. */

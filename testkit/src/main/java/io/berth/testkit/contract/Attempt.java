@@ -71,8 +71,17 @@ final class Attempt {
     Wakeups.addIfAbsent(pods, pending.pod());
     Function<FilterPlugin, Status> filter =
         _ -> bench.handle().runner().runFilterPluginsWithNominatedPods(state, pending, bench.cache().node(NODE));
-    boolean gated = bench.plugin() instanceof PreEnqueuePlugin gate && !gate.preEnqueue(pending).isSuccess();
-    return !gated && fits(bench, state, pending, NODE, filter) && reserve();
+    return !isGated() && fits(bench, state, pending, NODE, filter) && reserve();
+  }
+
+  /** Returns whether PreEnqueue, PreFilter and Filter accept the pod on this node, without its nominated pods. It reserves nothing. */
+  boolean isAcceptedOn(String node) {
+    Wakeups.addIfAbsent(pods, pending.pod());
+    return !isGated() && fits(bench, new CycleState(), pending, node);
+  }
+
+  private boolean isGated() {
+    return bench.plugin() instanceof PreEnqueuePlugin gate && !gate.preEnqueue(pending).isSuccess();
   }
 
   boolean reserve() {

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The contract of a plugin with {@link NominationExtensions}: what it holds for a nominated pod is released when the nomination ends, for
- * whichever reason. The pod is named {@code p}, and is nominated to the nodes {@code n0} and {@code n1}.
+ * whichever reason. Until then, it is held against the pods that {@code handle.room().isHeldAgainst} names. The pod is named {@code p},
+ * and is nominated to the nodes {@code n0} and {@code n1}.
  *
  * <p>The kit finds a hold that keeps no pod out only if the plugin admits fewer than 16 pods on a node.
  */
@@ -192,13 +193,45 @@ public abstract class NominationContract<P extends NominationExtensions> extends
     });
   }
 
+  /**
+   * The pod wins a reclaim when just enough is free for one. If the hold then keeps a lower priority from another node, the resource is one
+   * that nodes share, and the scheduler cannot protect it there.
+   */
+  @Test
+  void theHoldOfAReclaimKeepsAHigherPriorityOut() {
+    onEachStrictCase(bench -> {
+      PodInfo pod = randomPod(bench);
+      boolean applies = bench.cache().snapshot().node(OTHER_NODE) != null && !(bench.plugin() instanceof PermitPlugin);
+      List<Attempt> rivals = applies && Wakeups.makeJustEnoughRoom(bench, pod) ? fillNode(bench, pod) : List.of();
+      var nominee = new Nominee(bench, pod);
+      if (rivals.size() < 2 || !nominee.reachesPostFilter()) {
+        return;
+      }
+      rivals.get(0).unreserve();
+      rivals.get(0).delete();
+      var lower = new Attempt(bench, rivals.getLast().pending);
+      var higher = new Attempt(bench, rival(bench, pod, "higher", pod.priority() + 1));
+      if (higher.pending.isSystemCritical() || !lower.isAcceptedOn(OTHER_NODE)) {
+        return;
+      }
+      nominee.whileWinningReclaim(Attempt.NODE, () -> assertThat(!lower.isAcceptedOn(OTHER_NODE) && higher.isAcceptedOn(OTHER_NODE))
+          .withFailMessage("a pod of higher priority took what is held for the winner of a reclaim, whose victims were evicted in vain; "
+              + "ask handle.room().isHeldAgainst(nominated, pod) instead of comparing priorities")
+          .isFalse());
+    });
+  }
+
+  private static PodInfo rival(Bench<?> bench, PodInfo pod, String name, int priority) {
+    Pod rival = pod.pod().edit().editMetadata().withName(name).withUid(name).endMetadata()
+        .editSpec().withPriority(priority).endSpec().build();
+    return PodInfo.of(rival, bench.handle().effectiveRequests());
+  }
+
   /** Returns the attempts of pods like this one but of lower priority, of which only the last has failed. Empty if none fails. */
   private static List<Attempt> fillNode(Bench<?> bench, PodInfo pod) {
     List<Attempt> attempts = new ArrayList<>();
     for (int i = 0; i < MAX_RIVALS; i++) {
-      Pod rival = pod.pod().edit().editMetadata().withName("rival-" + i).withUid("rival-" + i).endMetadata()
-          .editSpec().withPriority(pod.priority() - 1).endSpec().build();
-      attempts.add(new Attempt(bench, PodInfo.of(rival, bench.handle().effectiveRequests())));
+      attempts.add(new Attempt(bench, rival(bench, pod, "rival-" + i, pod.priority() - 1)));
       if (!attempts.get(i).scheduleBesideNominatedPods()) {
         return Collections.unmodifiableList(attempts);
       }

@@ -8,6 +8,10 @@ import io.berth.framework.PodNominator;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.contract.PluginContract.Bench;
 import java.util.List;
@@ -46,6 +50,21 @@ final class Nominee {
   }
 
   void nominate(String node, List<PodInfo> victims) {
+    add(node, victims);
+    bench.handle().time().run();
+  }
+
+  /** Lets the pod win a reclaim whose victims have gone, and runs a check while its room is held. */
+  void whileWinningReclaim(String node, Runnable check) {
+    add(node, List.of());
+    RoomRequest request = RoomRequest.builder("NominationContract", EvictionCause.RECLAIM).place(pod, node).build();
+    if (bench.handle().room().open(request, new RoomListener() {}) instanceof RoomService.Opening.Refused refused) {
+      throw new AssertionError("the room of a reclaim was refused: " + refused.status());
+    }
+    check.run();
+  }
+
+  private void add(String node, List<PodInfo> victims) {
     CycleState state = cycle(node);
     Object data = plugin.prepareNomination(state, pod, node, victims);
     String earlier = nominator.nominatedNode(pod.uid());
@@ -54,7 +73,6 @@ final class Nominee {
       plugin.removeNomination(pod, earlier, NominationLoss.REPLACED);
     }
     plugin.addNomination(pod, node, data);
-    bench.handle().time().run();
   }
 
   private CycleState cycle(String node) {

@@ -34,6 +34,9 @@ class LicenceLedger implements PreFilterPlugin, PreFilterExtensions, FilterPlugi
   /** The UIDs of nominated pods, by {@link #holdKey}. */
   final Map<String, String> holds = new HashMap<>();
 
+  /** The priority of each pod that was nominated, by UID. */
+  final Map<String, Integer> priorities = new HashMap<>();
+
   private final Set<String> ledger = new HashSet<>();
   private @Nullable Set<String> trialLedger;
 
@@ -135,6 +138,7 @@ class LicenceLedger implements PreFilterPlugin, PreFilterExtensions, FilterPlugi
   @Override
   public void addNomination(PodInfo pod, String node, @Nullable Object data) {
     if (pod.labels().containsKey(LABEL)) {
+      priorities.put(pod.uid(), pod.priority());
       holds.put(holdKey(pod, node), pod.uid());
     }
   }

@@ -166,6 +166,17 @@ final class StrictChecksTest {
     }
 
     @Test
+    void findsAHoldThatOnlyComparesPriorities() {
+      plugin = () -> new LicenceLedger() {
+        @Override
+        boolean countsAgainst(String holder, PodInfo pod) {
+          return super.countsAgainst(holder, pod) && priorities.getOrDefault(holder, 0) >= pod.priority();
+        }
+      };
+      assertOnlyStrictCheckFails(this::theHoldOfAReclaimKeepsAHigherPriorityOut, "isHeldAgainst");
+    }
+
+    @Test
     void findsAHoldThatIsLostInARestart() {
       plugin = () -> new LicenceLedger() {
         @Override

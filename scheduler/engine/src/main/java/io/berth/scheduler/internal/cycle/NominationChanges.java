@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominationLoss;
+import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.PodReactions;
@@ -32,6 +33,13 @@ public final class NominationChanges implements NominationListener {
     this.cache = cache;
     this.pods = pods;
     this.reactions = reactions;
+    reactions.wakeAllPrioritiesAfter(this::hasCustomHolds);
+  }
+
+  /** A custom plugin holds its resource against all pods that a reclaim or plan keeps out. No record shows which it has rejected. */
+  private boolean hasCustomHolds(PodInfo pod) {
+    ProfileRunner profile = profiles.get(pod.schedulerName());
+    return profile != null && profile.plugins().nominationExtensions().stream().anyMatch(BuiltInPlugin::isCustom);
   }
 
   @Override

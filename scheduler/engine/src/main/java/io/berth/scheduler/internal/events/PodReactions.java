@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class PodReactions {
   private final EventMeter meter;
   private final SchedulingObserver observer;
   private @Nullable List<PodInfo> losers;
+  private Predicate<PodInfo> holdsAgainstHigher = pod -> false;
 
   /** Stops what is under way for a pod that is going. */
   public interface Interruption {
@@ -166,9 +168,9 @@ public final class PodReactions {
     }
     Collection<PodInfo> losers = losersOf(() -> queue.update(oldPod, newPod, changes.between(oldPod, newPod, true)));
     if (!oldPod.nominatedNodeName().isEmpty() && !oldPod.nominatedNodeName().equals(newPod.nominatedNodeName())) {
-      wakeEqualOrLower(oldPod);
+      wakeKeptOut(oldPod);
     } else {
-      losers.forEach(this::wakeEqualOrLower);
+      losers.forEach(this::wakeKeptOut);
     }
     meter.handled(QueueEvents.UNSCHEDULED_POD_UPDATE, start);
   }
@@ -181,9 +183,9 @@ public final class PodReactions {
     if (!bound && cache.isAssumed(pod.uid())) {
       deleteAssumed(pod);
     } else if (!bound && !pod.nominatedNodeName().isEmpty()) {
-      wakeEqualOrLower(pod);
+      wakeKeptOut(pod);
     } else {
-      losers.forEach(this::wakeEqualOrLower);
+      losers.forEach(this::wakeKeptOut);
     }
     meter.handled(QueueEvents.UNSCHEDULED_POD_DELETE, start);
   }
@@ -210,7 +212,7 @@ public final class PodReactions {
    */
   public void nominationLost(PodInfo pod) {
     if (losers == null) {
-      wakeEqualOrLower(pod);
+      wakeKeptOut(pod);
     } else {
       losers.add(pod);
     }
@@ -224,8 +226,14 @@ public final class PodReactions {
     return mine;
   }
 
-  private void wakeEqualOrLower(PodInfo pod) {
+  /** Selects the nominated pods that may keep higher priorities out too, so that the loss of their nomination wakes all pods. */
+  public void wakeAllPrioritiesAfter(Predicate<PodInfo> nominated) {
+    holdsAgainstHigher = nominated;
+  }
+
+  private void wakeKeptOut(PodInfo pod) {
+    int highest = holdsAgainstHigher.test(pod) ? Integer.MAX_VALUE : pod.priority();
     queue.moveAllToActiveOrBackoffQueue(
-        QueueEvents.ASSIGNED_POD_DELETE, pod, null, waiting -> waiting.priority() <= pod.priority());
+        QueueEvents.ASSIGNED_POD_DELETE, pod, null, waiting -> waiting.priority() <= highest);
   }
 }
