@@ -7,7 +7,8 @@ import java.util.Set;
 /**
  * Callbacks for plugins whose resources are released later than the preempted pods that used them. All calls come on the scheduler's
  * thread. Implement {@link #unreleased} and {@link #departedPods}, so that no pod is evicted in place of a resource that is coming free.
- * Without them, a pod that the plugin rejects after its victims are gone evicts others at once, and a gang does so after 30 s.
+ * Without them, a pod that the plugin rejects after its victims are gone evicts others at once, and a gang does so after 30 s. For a plain
+ * amount, {@link io.berth.framework.usage.CountedResource#heldBy} does all of this.
  *
  * <p>The plugin's Filter rejects a node until the resource is released, and its {@link EnqueueExtensions} name the event of the release.
  * To learn whether a release would help, a search passes the ended pod to {@link PreFilterExtensions#removePod} for a single preemptor,

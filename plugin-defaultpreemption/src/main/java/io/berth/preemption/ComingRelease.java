@@ -12,6 +12,7 @@ import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
@@ -85,10 +86,39 @@ final class ComingRelease {
       List<Release> releases = releasesOf(onNode.getValue(), ofAllPlugins);
       if (mayHelpUntried(releases, pod, node.name(), statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
         unreleased.retryAtRelease(pod);
-        return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
+        return resourcesOf(releases);
+      }
+    }
+    return awaitSharedAmounts(state, attempt, statuses, isBetter, byNode, ofAllPlugins);
+  }
+
+  /** An amount of a rack or of the cluster serves other nodes than that of its pod, and the amounts of several nodes add up. */
+  private List<String> awaitSharedAmounts(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter,
+      Map<String, List<PodInfo>> endedByNode, Set<PodInfo> ofAllPlugins) {
+    Predicate<Release> isShared = release -> release.plugin instanceof ResourceCounter counter && counter.sharesAmountsAmongNodes();
+    List<Release> shared = releasesOf(endedByNode.values().stream().flatMap(List::stream).toList(), Set.of()).stream()
+        .filter(isShared.and(release -> !state.skipFilterPlugins().contains(release.plugin.name()))).toList();
+    List<NodeInfo> nodes = shared.isEmpty() ? List.of() : statuses.nodesForStatusCode(Code.UNSCHEDULABLE);
+    if (nodes.isEmpty()) {
+      return List.of();
+    }
+    CycleState withoutShared = state.copy();
+    release(shared, nodes.get(0), withoutShared, attempt.preemptor);
+    for (NodeInfo node : nodes) {
+      List<Release> local =
+          releasesOf(endedByNode.getOrDefault(node.name(), List.of()), ofAllPlugins).stream().filter(isShared.negate()).toList();
+      CycleState after = withoutShared.copy();
+      release(local, node, after, attempt.preemptor);
+      if (gains(node, state, after, attempt, isBetter)) {
+        unreleased.retryAtRelease(attempt.preemptor);
+        return resourcesOf(Stream.concat(shared.stream(), local.stream()).toList());
       }
     }
     return List.of();
+  }
+
+  private static List<String> resourcesOf(List<Release> releases) {
+    return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
   }
 
   /**
@@ -135,9 +165,11 @@ final class ComingRelease {
 
   private boolean helps(List<Release> releases, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {
     CycleState after = state.copy();
-    if (!release(releases, node, after, attempt.preemptor)) {
-      return false;
-    }
+    return release(releases, node, after, attempt.preemptor) && gains(node, state, after, attempt, isBetter);
+  }
+
+  /** Returns whether the pod needs no victims on the node in the state after a release, or cheaper ones. */
+  private boolean gains(NodeInfo node, CycleState state, CycleState after, Attempt attempt, Predicate<PreemptionCost> isBetter) {
     Status status = handle.runner().runFilterPluginsWithNominatedPods(after, attempt.preemptor, node);
     if (status.isSuccess() || UndecidedNodes.isUndecided(status)) {
       return true;

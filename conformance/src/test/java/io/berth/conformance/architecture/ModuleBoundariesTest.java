@@ -95,7 +95,7 @@ final class ModuleBoundariesTest {
       entry("scheduler", Set.of("fit-check", "whatif", "app")),
       entry("resize-accounting", Set.of("plugin-queues", "whatif")),
       entry("manifests", Set.of("config", "whatif", "app")),
-      entry("simulator", Set.of("whatif", "conformance")),
+      entry("simulator", Set.of("whatif", "scenario-runner", "conformance")),
       entry("plugin-opsche", Set.of("whatif", "app", "benchmarks")),
       entry("plugin-defaultpreemption", Set.of("conformance")),
       entry("plugin-dynamicresources", Set.of("manifests", "whatif", "conformance")),

@@ -372,12 +372,12 @@ final class CountedResourceScenarioTest {
   @Tag("slow")
   @ParameterizedTest
   @EnumSource
-  void aTurnInBackfillHoldsOnlyAnAmountOnANode(Scope scope) {
+  void aTurnInBackfillHoldsTheSeatsWithTheNode(Scope scope) {
     Pod holder = needing(1, "holder").cpu("2").on("n1").obj().edit().editSpec().withActiveDeadlineSeconds(3600L).endSpec().build();
     scope.with(2, node("n1").cpu("4")).using(Backfill.NAME, Backfill.factory()).with(holder).arrives(needing(2, "large").cpu("3"))
         .after(ofMinutes(10)).then(stage -> assertThat(stage.pod("large")).isPendingBecause("room is held"))
         .arrives(needing(1, "small").cpu("0")).after(SOON)
-        .then(stage -> assertThat(stage.pod("small").first().node()).isEqualTo(scope == Scope.CLUSTER ? "n1" : "")).run();
+        .then(stage -> assertThat(stage.pod("small")).isPending()).run();
   }
 
   @Tag("slow")

@@ -22,5 +22,7 @@ public interface CountedResourceFactory {
 
   CountedResource inPools(Handle handle, String name, Function<PodInfo, Map<String, Long>> needs, ToLongFunction<String> capacity);
 
+  CountedResource inDomains(Handle handle, String name, String label, ToLongFunction<PodInfo> need, ToLongFunction<String> capacity);
+
   CountedResource onNodes(Handle handle, String name, ToLongFunction<PodInfo> need, ToLongFunction<NodeInfo> capacity);
 }

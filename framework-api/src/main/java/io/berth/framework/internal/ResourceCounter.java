@@ -7,4 +7,10 @@ import io.berth.framework.model.PodInfo;
 public interface ResourceCounter extends Plugin {
   /** Returns a value that is equal for pods which need the same amounts. */
   Object needOf(PodInfo pod);
+
+  /** Returns whether an amount can stay in use after its pod. Otherwise the scheduler ignores the plugin's {@code VictimExtensions}. */
+  boolean outlastsPods();
+
+  /** Returns whether an amount that is released on one node can serve a pod on another. */
+  boolean sharesAmountsAmongNodes();
 }

@@ -5,12 +5,14 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.scenario.internal.KnownCluster;
 import io.berth.scenario.internal.ManifestCluster;
 import io.berth.scenario.internal.ManifestSupport;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.scheduler.SchedulerSettings;
 import io.berth.simulator.KubeletOptions;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.PodGroupFixture;
@@ -33,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A test of a complete scheduler in virtual time: a cluster, what happens to it, and the expected outcome.
@@ -134,6 +137,17 @@ public final class Scenario {
   /** Releases the claims of ended pods at once, from this step on; see {@link Stage#startClaimController()}. */
   public Scenario withClaimController() {
     return when("the claim controller starts", Stage::startClaimController);
+  }
+
+  /**
+   * Deletes each of these objects this long after its pod has ended, from this step on, as your controller would. That frees what it
+   * {@linkplain io.berth.framework.usage.CountedResource#heldBy holds}. The scenario must create the objects itself.
+   *
+   * @param podUid returns the UID of an object's pod, or {@code null} if the object stays
+   */
+  public <T extends HasMetadata> Scenario releasing(WatchScope<T> held, Function<T, @Nullable String> podUid, Duration delay) {
+    var release = new DelayedRelease<>(held, podUid, delay);
+    return when("a controller starts to release " + held, stage -> release.start(stage.cluster(), stage.world().time()));
   }
 
   /**

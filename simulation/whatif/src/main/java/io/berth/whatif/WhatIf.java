@@ -4,8 +4,10 @@ import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.manifests.Problems;
 import io.berth.resize.admission.ResizePolicy;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.whatif.internal.Session;
 import io.berth.whatif.internal.Setup;
 import io.berth.whatif.internal.input.Input;
@@ -48,6 +50,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster, given as manifests or a dump, of which questions can be asked. The answers are those of {@code berth simulate} and
@@ -283,6 +286,17 @@ public final class WhatIf {
       throw new IllegalArgumentException("the delay " + delay + " is negative");
     }
     return with(copy -> copy.claimReleaseDelay = delay);
+  }
+
+  /**
+   * Returns a copy in which each of these objects is deleted this long after its pod has ended, as your controller would delete it. That
+   * frees what it {@linkplain io.berth.framework.usage.CountedResource#heldBy holds}. Nothing creates such objects for new pods.
+   *
+   * @param podUid returns the UID of an object's pod, or {@code null} if the object stays
+   */
+  public <T extends HasMetadata> WhatIf releasing(WatchScope<T> objects, Function<T, @Nullable String> podUid, Duration delay) {
+    var release = new DelayedRelease<>(objects, podUid, delay);
+    return with(copy -> copy.releases = plus(copy.releases, List.of(release)));
   }
 
   /** Returns a copy whose runs end after this virtual time. Only {@link #run} and {@link #explain} can be asked of it. */

@@ -102,7 +102,8 @@ final class SoonestRoom {
     Handle handle = parts.handle();
     PodEnds ends = parts.ends();
     BackfillQueueView queues = parts.queues();
-    this.departed = Stream.concat(departed.stream(), queues.endedPods().stream()).toList();
+    this.departed = Stream.of(departed, queues.endedPods(), parts.services().unreleased.ofCustomPlugins(handle)).flatMap(List::stream)
+        .distinct().toList();
     this.handle = handle;
     SchedulerServices services = parts.services();
     this.roomControl = services.room;
@@ -136,9 +137,28 @@ final class SoonestRoom {
     }
     neededEnds = further.size();
     List<PodInfo> placed = requireNonNull(byLength.get(neededEnds));
+
+    // A job that lacks only a counted resource need not await the pods that merely end before its holders.
+    List<PodInfo> holders = further.stream().filter(held.amounts().rivalsOf(job.core())).toList();
+    List<PodInfo> besideOthers = holders.isEmpty() || holders.size() == further.size() ? List.of() : placeWithout(holders);
+    return besideOthers.isEmpty() ? roomOf(placed, further, holders) : roomOf(besideOthers, holders, holders);
+  }
+
+  private @Nullable Room roomOf(List<PodInfo> placed, List<PodInfo> further, List<PodInfo> holders) {
     List<PodInfo> gone = Stream.concat(awaitedAnyway.values().stream(), further.stream()).toList();
-    Room room = confirm(placed, neededOnNodes(placed, gone));
+    List<PodInfo> near = neededOnNodes(placed, gone);
+    Room room = confirm(placed, near);
+    if (room == null && !holders.isEmpty()) {
+      room = confirm(placed, Stream.concat(near.stream(), holders.stream()).distinct().toList());
+    }
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
+  }
+
+  /** Returns whether the job would start in the room now, if the counted resources that nodes share had enough for it. */
+  boolean lacksOnlyAmounts(Room room) {
+    TrialView present = afterEndOf(List.of());
+    return !held.amounts().neededBy(room.placed).isEmpty() && !StartCheck.wouldStart(handle, room.placed, present).isSuccess()
+        && StartCheck.wouldStart(handle, room.placed, present.assuming(Assumption.NO_SHARED_COUNTS)).isSuccess();
   }
 
   /** Returns room for which no pod has to end, or {@code null}. That takes one probe. */

@@ -25,6 +25,7 @@ import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.AwayNodes;
+import io.berth.services.internal.room.HeldAmounts;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomControl;
@@ -70,9 +71,12 @@ import org.slf4j.event.Level;
  *   <li>Any awaited pod ends, while the job's known start is no later than the first one.
  * </ul>
  *
- * <p>A hold covers nodes, devices and queues, but not what a plugin counts across nodes. For example, a gang waits for the licence of a pod
- * that will end. If a later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes
- * would stand idle for as long as such pods keep coming.
+ * <p>A hold covers nodes, devices, queues and {@linkplain HeldAmounts counted resources}. While the job lacks nothing but an amount that
+ * nodes share, only its amounts are held: its nodes could stand idle for hours. If other pods take them, the turn holds both.
+ *
+ * <p>A hold does not cover what another plugin counts across nodes. For example, a gang waits for the licence of a pod that will end. If a
+ * later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes would stand idle for
+ * as long as such pods keep coming.
  */
 final class Turn {
   private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
@@ -108,8 +112,9 @@ final class Turn {
   /** The job's standing when the choice was put in force. */
   private QuotaStanding reviewedStanding = QuotaStanding.WITHOUT_QUEUE;
   private QuotaStanding standing = QuotaStanding.WITHOUT_QUEUE;
-  /** The hold in the {@link HeldRoom}, once the turn has begun. */
+  /** The hold, once the turn has begun. It is in the {@link HeldRoom} while it holds nodes. */
   private @Nullable JobRoom entry;
+  private boolean holdsNodes;
   private int fewestAwaited = Integer.MAX_VALUE;
   /** The result of the last search, from which the next one starts. */
   private int neededEnds;
@@ -159,7 +164,8 @@ final class Turn {
    *
    * @param later the room of the job's pods that do not exist yet, by node
    */
-  private record Choice(SoonestRoom.Room nodes, List<PodInfo> awaited, List<PodInfo> gone, Map<String, Resources> later) {}
+  private record Choice(SoonestRoom.Room nodes, List<PodInfo> awaited, List<PodInfo> gone, Map<String, Resources> later,
+      boolean lacksOnlyAmounts) {}
 
   private Turn(Parts parts, Choice choice) {
     this.parts = parts;
@@ -172,6 +178,7 @@ final class Turn {
     this.ends = parts.ends;
     this.queues = parts.queues;
     this.choice = choice;
+    holdsNodes = !choice.lacksOnlyAmounts;
     firstAwaited = uids(choice.awaited());
     progressAt = handle.timers().now();
     lastEndAt = progressAt;
@@ -193,21 +200,27 @@ final class Turn {
       return null;
     }
     List<PodInfo> awaited = search.awaitedFor(nodes);
-    return awaited == null ? null : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes));
+    return awaited == null ? null
+        : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes), search.lacksOnlyAmounts(nodes));
   }
 
   void begin(WaitingJob job) {
     put(job, choice);
-    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: {}", job.name(), TurnNotice.of(hold()));
+    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: {}", job.name(), holdsNodes ? TurnNotice.of(hold()) : TurnNotice.AMOUNT_HELD);
   }
 
   /** Holds the room without a line in the log, and returns the task that releases it. */
   Runnable suppose(WaitingJob job) {
     put(job, choice);
     return () -> {
-      heldRoom.end(requireNonNull(entry), "the question is answered");
+      release("the question is answered");
       withdrawNotice();
     };
+  }
+
+  /** Returns whether the pod's condition shows what this turn holds. */
+  boolean isShownBy(PodInfo pod) {
+    return holdsNodes ? TurnNotice.of(hold()).hasNodesShownBy(pod) : TurnNotice.isAmountShownBy(pod);
   }
 
   JobHold hold() {
@@ -231,23 +244,31 @@ final class Turn {
     return members.contains(pod.uid());
   }
 
-  /** Returns whether two turns have a node or a bound in common, as may happen after a change of nodes or queues. */
+  /** Returns whether two turns have a node, a bound or an amount in common, as may happen after a change of nodes or queues. */
   boolean sharesRoomWith(Turn other) {
-    return sharesBoundWith(other.choice.nodes.placed().get(0)) || !Collections.disjoint(nodes(), other.nodes());
+    return sharesAmountWith(other.placed())
+        || (holdsNodes && other.holdsNodes && (sharesBoundWith(other.placed().get(0)) || !Collections.disjoint(nodes(), other.nodes())));
+  }
+
+  private boolean sharesAmountWith(List<PodInfo> pods) {
+    return pods.stream().anyMatch(heldRoom.amounts().rivalsOf(placed()));
   }
 
   boolean sharesBoundWith(PodInfo pod) {
-    return queues.competeForBound(choice.nodes.placed().get(0), pod);
+    return holdsNodes && queues.competeForBound(choice.nodes.placed().get(0), pod);
   }
 
   private List<String> nodes() {
     return Stream.concat(choice.nodes.placed().stream().map(PodInfo::nodeName), choice.later.keySet().stream()).distinct().toList();
   }
 
-  /** Returns whether another job competes with this one for a bound, or could run on one of the nodes that this one has chosen. */
+  /** Returns whether another job competes with this one for a bound or an amount, or could run on one of its nodes. */
   boolean isWantedBy(WaitingJob other) {
-    if (sharesBoundWith(other.head())) {
+    if (sharesBoundWith(other.head()) || sharesAmountWith(other.core())) {
       return true;
+    }
+    if (!holdsNodes) {
+      return false;
     }
     List<String> nodes = nodes();
     Set<NodeNeeds> seen = new HashSet<>();
@@ -388,7 +409,7 @@ final class Turn {
   }
 
   private void announceIfDue(Instant now) {
-    if (!announced && !now.isBefore(announceAt)) {
+    if (!announced && holdsNodes && !now.isBefore(announceAt)) {
       announced = true;
       queues.tellBlockedPods(requireNonNull(entry));
     }
@@ -407,8 +428,13 @@ final class Turn {
   /** Keeps the held nodes. The obstacle may be that the job has moved to another queue, and then the old one must keep no room for it. */
   private void sitOutObstacle() {
     state = State.OBSTRUCTED;
-    JobRoom held = requireNonNull(entry);
-    heldRoom.amend(held, held.inQueues());
+    amend(requireNonNull(entry).inQueues());
+  }
+
+  private void amend(JobRoom.InQueues inQueues) {
+    if (holdsNodes) {
+      heldRoom.amend(requireNonNull(entry), inQueues);
+    }
   }
 
   /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
@@ -512,22 +538,46 @@ final class Turn {
     noteProgress(hold);
     JobRoom earlier = entry;
     var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
-    boolean sameNotice = earlier != null && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
+    // Nodes that have been drained for the job are not given up in the moment before the release of an amount.
+    boolean withNodes = !next.lacksOnlyAmounts || (holdsNodes && next.awaited.isEmpty());
+    boolean sameNotice = earlier != null && withNodes == holdsNodes && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
     if (earlier != null && sameNotice && isJobUnchanged(job) && isHeld(next)) {
-      heldRoom.amend(earlier, inQueues); // the job may have moved to other queues
+      amend(inQueues); // the job may have moved to other queues
       return;
     }
 
     adopt(job, next);
     var later = new JobRoom(JobRoom.Reason.TURN, PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
         accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
-    entry = later;
-    heldRoom.put(earlier, later);
+    replaceHold(later, withNodes);
     showNotice(job, hold);
     if (earlier == null || next.awaited.isEmpty()) {
       handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
     } else if (!sameNotice) {
       handle.activator().activate(job.pods().stream().filter(this::isBlocked).toList()); // PreEnqueue repeats the notice
+    }
+  }
+
+  private void replaceHold(JobRoom later, boolean withNodes) {
+    JobRoom earlier = entry;
+    JobRoom earlierOnNodes = holdsNodes ? earlier : null;
+    if (earlier != null && withNodes != holdsNodes) {
+      rivals.clear();
+    }
+    entry = later;
+    holdsNodes = withNodes;
+    heldRoom.amounts().put(earlier, later);
+    if (withNodes) {
+      heldRoom.put(earlierOnNodes, later);
+    } else if (earlierOnNodes != null) {
+      heldRoom.end(earlierOnNodes, "the job lacks only a counted resource");
+    }
+  }
+
+  private void release(String reason) {
+    heldRoom.amounts().end(requireNonNull(entry));
+    if (holdsNodes) {
+      heldRoom.end(entry, reason);
     }
   }
 
@@ -573,7 +623,7 @@ final class Turn {
   private void showNotice(WaitingJob job, JobHold hold) {
     withdrawNotice();
     notified = job.pods();
-    Refusal ownTurn = TurnRefusals.ownTurn(hold);
+    Refusal ownTurn = holdsNodes ? TurnRefusals.ownTurn(hold) : TurnRefusals.ownTurnForAmounts(heldRoom.amounts().neededBy(placed()));
     notified.forEach(pod -> refusals.record(pod, Remedy.BACKFILL, ownTurn));
   }
 
@@ -714,7 +764,7 @@ final class Turn {
   void end(String reason) {
     JobRoom last = requireNonNull(entry);
     parts.laterPods.takeOver(last.view());
-    heldRoom.end(last, reason);
+    release(reason);
     withdrawNotice();
     if (announced) {
       queues.tellBlockedPods(last);

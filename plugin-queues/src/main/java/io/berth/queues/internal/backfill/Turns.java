@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the first waiting job its {@link Turn}, for all profiles. Later jobs have their turns at the same time if they do not compete. Two
- * jobs compete if a bound of their queues cannot hold both, or if one could run on a node that is chosen for the other.
+ * jobs compete if a bound of their queues cannot hold both, if they need the same counted resource, or if one could run on a node that is
+ * chosen for the other.
  *
  * <pre>
  *  waiting --first in order, and room can come free--&gt; its turn --placed, deleted, or wins room by evictions--&gt; over
@@ -357,7 +358,7 @@ final class Turns implements HeldRoom.TurnGiver {
     List<Turn> shown = new ArrayList<>();
     List<Runnable> releases = new ArrayList<>();
     continueTurns(told, shown, (turn, job) -> releases.add(turn.suppose(job)));
-    told.stream().filter(pod -> shown.stream().noneMatch(turn -> turn.isFor(pod) && TurnNotice.of(turn.hold()).hasNodesShownBy(pod)))
+    told.stream().filter(pod -> shown.stream().noneMatch(turn -> turn.isFor(pod) && turn.isShownBy(pod)))
         .findFirst().ifPresent(
             pod -> doubts.accept("the room that is held for pod " + pod.key() + ", since the check would choose other room or none"));
     return () -> releases.forEach(Runnable::run);

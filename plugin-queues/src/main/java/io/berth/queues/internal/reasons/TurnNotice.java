@@ -14,11 +14,15 @@ import java.util.regex.Pattern;
 
 /**
  * The part of a turn that the job's pods show in their conditions. A new leader and a fit check read it back, so its words are a stored
- * format: {@code room is held for this job on node[s] NAME[, NAME]...[ and N more][; it can start by TIME]}, or {@link #LIMIT_HELD}.
+ * format: {@code room is held for this job on node[s] NAME[, NAME]...[ and N more][; it can start by TIME]}, {@link #LIMIT_HELD} or
+ * {@link #AMOUNT_HELD}.
  */
 public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   /** The notice of a job that has reserved its queue's limit, and no nodes. */
   static final String LIMIT_HELD = TurnPhrases.LIMIT_HELD;
+
+  /** The notice of a job that has reserved an amount of a counted resource, and no nodes. */
+  public static final String AMOUNT_HELD = TurnPhrases.AMOUNT_HELD;
 
   private static final int NAMED_NODES = 8;
   private static final Pattern NAMES = Pattern.compile(TurnPhrases.HELD_NODES);
@@ -31,7 +35,12 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
 
   /** Returns whether the pod's condition says that it is its job's turn. */
   public static boolean isShownBy(PodInfo pod) {
-    return reasonOf(pod).contains(TurnPhrases.HELD_ON);
+    return reasonOf(pod).contains(TurnPhrases.HELD_ON) || isAmountShownBy(pod);
+  }
+
+  /** Returns whether the pod's condition says that its job has reserved only an amount. */
+  public static boolean isAmountShownBy(PodInfo pod) {
+    return reasonOf(pod).contains(AMOUNT_HELD);
   }
 
   /** Returns whether the pod's condition says that its job has reserved the limit. */

@@ -35,6 +35,12 @@ public final class TurnRefusals {
         .withClause(new TurnNotice(notice.nodes(), Optional.empty()).toString());
   }
 
+  /** Returns the answer to the job whose turn it is, if it lacks only amounts of these resources. */
+  public static Refusal ownTurnForAmounts(List<String> resources) {
+    return WaitMessage.TURN_FOR_AMOUNT.refusal(String.join(",", resources), String.join(" and ", resources))
+        .withClause(TurnNotice.AMOUNT_HELD);
+  }
+
   /** Returns the answer to a job that has reserved its queue's limit, and waits for it. */
   public static Refusal awaitsLimit(String queue) {
     return WaitMessage.LIMIT_RESERVED.refusal("limit", queue).withClause(TurnNotice.LIMIT_HELD);

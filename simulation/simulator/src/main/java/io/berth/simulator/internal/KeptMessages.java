@@ -26,7 +26,7 @@ final class KeptMessages {
       "node\\(s\\) didn't find available persistent volumes to bind");
 
   private static final String WAIT_PHRASES = String.join("|",
-      TurnPhrases.HELD_NODES, TurnPhrases.LIMIT_HELD,
+      TurnPhrases.HELD_NODES, TurnPhrases.LIMIT_HELD, TurnPhrases.AMOUNT_HELD,
       "(preemption: )?0/\\d+ nodes are available", "\\b\\d{1,5} (" + NODE_REASONS + ")", "no new claims to deallocate");
 
   /** A phrase keeps its punctuation, which shows where a list of nodes ends. */

@@ -238,7 +238,7 @@ public final class Session {
       dump.addAll(world.objects());
     });
     return ran.flatMap(report -> plan(question, new InputReader.Request(null, List.of(Input.ofObjects(dump)), List.of(), List.of(),
-        setup.namespace, setup.toleratesExtendedResources), input -> {}));
+        setup.namespace, setup.toleratesExtendedResources, setup.releases), input -> {}));
   }
 
   private Optional<PlanAnswer> plan(Question question, InputReader.Request request, Consumer<SimulationInput> inspect) {

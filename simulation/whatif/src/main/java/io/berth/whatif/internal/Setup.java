@@ -5,6 +5,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.Bridge;
 import io.berth.manifests.Problems;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.engine.Pace;
 import io.berth.whatif.internal.input.Input;
@@ -64,6 +65,7 @@ public final class Setup implements Cloneable {
   /** The end as the user wrote it, in place of {@link #until}, if it may be a date of the job log. */
   public @Nullable String untilText;
   public Duration claimReleaseDelay = Duration.ZERO;
+  public List<DelayedRelease<?>> releases = List.of();
   public List<String> explain = List.of();
 
   /** True to find the rejections of all pending pods, false for only as many as a table shows. */
@@ -89,7 +91,7 @@ public final class Setup implements Cloneable {
   }
 
   InputReader.Request request() {
-    return new InputReader.Request(cluster, input, ruleFiles, apply, namespace, toleratesExtendedResources);
+    return new InputReader.Request(cluster, input, ruleFiles, apply, namespace, toleratesExtendedResources, releases);
   }
 
   /** Returns the {@code WhatIf} of a copy. The caller names that class, because this package may not depend on the public one. */

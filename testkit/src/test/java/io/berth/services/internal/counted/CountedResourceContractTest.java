@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Nested;
 
-/** Both kinds of counted resource in the contract kits, with capacities from a ConfigMap that the kits change. */
+/** Each kind of counted resource in the contract kits, with capacities from a ConfigMap that the kits change. */
 final class CountedResourceContractTest {
   private static final WatchScope<ConfigMap> AMOUNTS = ResourceKind.of(ConfigMap.class).inNamespace("default").named("amounts");
 
@@ -41,6 +41,12 @@ final class CountedResourceContractTest {
     Lister<ConfigMap> amounts = handle.lister(AMOUNTS);
     return CountedResource.onNodes(handle, "Seats", pod -> number(pod.labels(), "a"),
         node -> number(node.labels(), "a") + amount(amounts, "a") / 3).watching(AMOUNTS);
+  }
+
+  private static CountedResource inDomains(Handle handle) {
+    Lister<ConfigMap> amounts = handle.lister(AMOUNTS);
+    return CountedResource.inDomains(handle, "Seats", "a", pod -> number(pod.labels(), "a"),
+        domain -> Long.parseLong(domain) + amount(amounts, "a") / 3).watching(AMOUNTS);
   }
 
   private static PodFixture withNeeds(PodFixture pod, RandomGenerator random) {
@@ -99,6 +105,22 @@ final class CountedResourceContractTest {
     @Override
     protected CountedResource create(Handle handle) {
       return onNodes(handle);
+    }
+  }
+
+  @Nested
+  class DryRunsInDomains extends DryRuns {
+    @Override
+    protected CountedResource create(Handle handle) {
+      return inDomains(handle);
+    }
+  }
+
+  @Nested
+  class EventsInDomains extends Events {
+    @Override
+    protected CountedResource create(Handle handle) {
+      return inDomains(handle);
     }
   }
 

@@ -21,6 +21,7 @@ import io.berth.framework.ReservePlugin;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.services.internal.base.RejectionKinds;
@@ -170,7 +171,8 @@ public final class ProfilePlugins {
   }
 
   List<VictimExtensions> victimExtensions() {
-    return of(VictimExtensions.class);
+    return of(VictimExtensions.class).stream().filter(plugin -> !(plugin instanceof ResourceCounter counter) || counter.outlastsPods())
+        .toList();
   }
 
   /** Returns the plugins that follow trials in their own records. */

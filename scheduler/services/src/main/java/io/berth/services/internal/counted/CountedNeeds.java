@@ -9,7 +9,9 @@ import io.berth.framework.usage.CountedResource;
 import io.berth.framework.usage.Usage;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -22,12 +24,15 @@ final class CountedNeeds {
 
   private final String plugin;
   private final Function<PodInfo, Map<String, Long>> function;
-  private final Usage<Map<String, Long>> usage;
+  private final Usage<Need> usage;
+
+  /** The key of a pod. It has the node, so that listeners also learn of a pod that is bound elsewhere than it was reserved. */
+  private record Need(Map<String, Long> amounts, String node) {}
 
   CountedNeeds(Handle handle, String plugin, Function<PodInfo, Map<String, Long>> function) {
     this.plugin = plugin;
     this.function = function;
-    this.usage = handle.usage(this::orNothing, pod -> Resources.EMPTY);
+    this.usage = handle.usage(pod -> new Need(orNothing(pod), pod.nodeName()), pod -> Resources.EMPTY);
   }
 
   /** Returns the needs of the pod that is being scheduled. An exception of the user's function fails its attempt. */
@@ -46,8 +51,8 @@ final class CountedNeeds {
 
   /** Returns the needs of another pod. If they cannot be read they are empty, so that one bad pod does not stop all others. */
   Map<String, Long> counted(PodInfo pod) {
-    Charge<Map<String, Long>> charge = usage.charge(pod.uid());
-    return charge != null && isSameVersion(charge.pod(), pod) ? charge.key() : orNothing(pod);
+    Charge<Need> charge = usage.charge(pod.uid());
+    return charge != null && isSameVersion(charge.pod(), pod) ? charge.key().amounts : orNothing(pod);
   }
 
   @SuppressWarnings("ReferenceEquality") // pods are read-only, and a deep comparison would cost more than the user's function
@@ -61,12 +66,32 @@ final class CountedNeeds {
 
   /** Returns what the pod with this UID has now, which is nothing unless it is on a node. */
   Map<String, Long> allocatedTo(String uid) {
-    Charge<Map<String, Long>> charge = usage.charge(uid);
-    return charge != null && charge.allocated() ? charge.key() : Map.of();
+    Charge<Need> charge = usage.charge(uid);
+    return charge != null && charge.allocated() ? charge.key().amounts : Map.of();
   }
 
-  /** Adds a listener for all changes, including the steps of trials. */
-  void addListener(Usage.Listener<Map<String, Long>> listener) {
-    usage.addListener(listener);
+  /** Returns the node of the pod with this UID, or the empty string. */
+  String nodeOf(String uid) {
+    Charge<Need> charge = usage.charge(uid);
+    return charge == null ? "" : charge.pod().nodeName();
+  }
+
+  /** Returns whether the pod with this UID is pending or on a node. */
+  boolean exists(String uid) {
+    return usage.charge(uid) != null;
+  }
+
+  /** Adds a listener for the UID of each pod that has changed, also in a step of a trial. */
+  void addListener(Consumer<String> listener) {
+    usage.addListener((before, after) -> listener.accept(Objects.requireNonNull(after == null ? before : after).pod().uid()));
+  }
+
+  /** Adds a listener for the UID of each pod whose needs have changed. */
+  void onChangedNeeds(Consumer<String> listener) {
+    usage.addListener((before, after) -> {
+      if (before != null && after != null && !before.key().amounts.equals(after.key().amounts)) {
+        listener.accept(after.pod().uid());
+      }
+    });
   }
 }

@@ -14,12 +14,18 @@ import java.util.function.ToLongFunction;
 public final class Counts implements CountedResourceFactory {
   @Override
   public CountedResource inCluster(Handle handle, String name, ToLongFunction<PodInfo> need, LongSupplier capacity) {
-    return inPools(handle, name, ofOnlyPool(need), _ -> capacity.getAsLong());
+    return new ClusterCount(handle, name, ofOnlyPool(need), _ -> capacity.getAsLong(), false);
   }
 
   @Override
   public CountedResource inPools(Handle handle, String name, Function<PodInfo, Map<String, Long>> needs, ToLongFunction<String> capacity) {
-    return new ClusterCount(handle, name, needs, capacity);
+    return new ClusterCount(handle, name, needs, capacity, true);
+  }
+
+  @Override
+  public CountedResource inDomains(Handle handle, String name, String label, ToLongFunction<PodInfo> need,
+      ToLongFunction<String> capacity) {
+    return new DomainCount(handle, name, label, ofOnlyPool(need), capacity);
   }
 
   @Override

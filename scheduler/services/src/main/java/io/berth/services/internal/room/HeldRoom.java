@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldRoom {
   final RoomTracker room;
+  private final HeldAmounts amounts;
   private final Map<String, OpenReservation.Slot> byWinner = new LinkedHashMap<>();
   /** The lists are copied on write, because a query that reads a pod's gang may notice a lost member. */
   private final Map<String, List<RoomHold>> byNode = new HashMap<>();
@@ -80,6 +81,12 @@ public final class HeldRoom {
 
   HeldRoom(RoomTracker room) {
     this.room = room;
+    this.amounts = new HeldAmounts(room);
+  }
+
+  /** Returns what turns hold of the counted resources that nodes share. */
+  public HeldAmounts amounts() {
+    return amounts;
   }
 
   /** Adds a callback for each hold that begins, changes or ends, and whether it is in force afterwards. */

@@ -48,6 +48,8 @@ public record TrialView(Set<Assumption> assumptions, List<PodInfo> gone, List<Po
     NO_PAUSES,
     /** The trial is about what nodes can take at all, so an active plan keeps no pod from them. */
     NO_PLANS,
+    /** The counted resources that nodes share have enough for every pod. */
+    NO_SHARED_COUNTS,
     /** No room is held, and all devices are free. */
     EMPTY_CLUSTER,
     /** Held room is closed even to the pods that may use it as a last resort. */

@@ -10,9 +10,13 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.KindCatalogue;
+import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.StartCheck;
+import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +48,22 @@ public final class CustomPluginsView {
   public Map<String, List<PodInfo>> endedPods() {
     UnreleasedPods ended = room.unreleased();
     return ended.hasCustomPlugins() ? ended.includingOverdue().stream().collect(Collectors.groupingBy(PodInfo::nodeName)) : Map.of();
+  }
+
+  /**
+   * Returns what the ended pods of all nodes have yet to release, in words, if a trial shows that the pod's job would start afterwards. A
+   * drained node's pod may leave a licence or the drives of a rack to another node, for example.
+   */
+  public Optional<String> awaitedFromAnyNode(PodInfo pod) {
+    Handle handle = room.profileOf(pod.schedulerName());
+    List<PodInfo> ended = room.unreleased().includingOverdue();
+    List<String> resources = CustomReleases.unreleased(handle.runner().victimExtensions(), ended);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
+    List<PodInfo> job = gang == null ? List.of(pod) : gang.pending();
+    Predicate<TrialView> starts = view -> StartCheck.withoutVictims(handle, job, gang, view).isSuccess();
+    return !resources.isEmpty() && !job.isEmpty() && starts.test(TrialView.REAL.without(ended)) && !starts.test(TrialView.REAL)
+        ? Optional.of(UnreleasedPods.inWords(resources))
+        : Optional.empty();
   }
 
   /**

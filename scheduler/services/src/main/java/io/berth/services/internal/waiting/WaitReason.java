@@ -2,6 +2,7 @@ package io.berth.services.internal.waiting;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.objects.internal.TurnPhrases;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -72,7 +73,7 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold, List<St
           second.kind() == RefusalKind.ABOVE_SHARE || second.subject().equals(Refusal.SHARE)
               || second.kind() == RefusalKind.PASSED_OVER || second.kind().isTimed();
       case FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
-      case OWN_TURN -> first.until() != null && second.kind() == RefusalKind.FILTERED;
+      case OWN_TURN -> (first.until() != null || first.clause().equals(TurnPhrases.AMOUNT_HELD)) && second.kind() == RefusalKind.FILTERED;
       default -> false;
     };
   }

@@ -36,10 +36,12 @@ final class AwaitedReleases {
       if (!isNominated && !workloads.add(Owner.of(pod).map(Owner::toString).orElse(key))) {
         continue;
       }
-      Optional<String> awaited = world.explanations().explain(key).flatMap(answers -> awaitedOnAnyNode(answers, ended, plugins));
+      Optional<String> awaited = world.explanations().explain(key)
+          .flatMap(answers -> awaitedOnAnyNode(answers, ended, plugins).or(() -> plugins.awaitedFromAnyNode(answers.pod())));
       if (awaited.isPresent()) {
         String what = "may start later: it waits for the release of " + awaited.get() + ", which nothing simulates";
-        problems.guess("unreleased resources", new Problem(null, "Pod " + key, "", what, "a script can update the plugin's objects"));
+        String advice = "a script can update the plugin's objects, and WhatIf.releasing deletes them after their pods";
+        problems.guess("unreleased resources", new Problem(null, "Pod " + key, "", what, advice));
         return;
       }
     }

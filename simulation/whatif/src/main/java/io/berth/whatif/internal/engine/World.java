@@ -20,6 +20,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -46,6 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -404,7 +406,19 @@ public final class World implements AutoCloseable {
     ControlPlane plane = controllers.load(input, kinds(), configuration.gates(), problems);
     jobs.follow(plane);
     evictions.watch(plane.events());
+    input.releases().forEach(this::release);
     return plane;
+  }
+
+  /** Runs a user's controller that releases objects. The simulation waits for each release that is under way. */
+  private void release(DelayedRelease<?> release) {
+    BooleanSupplier isUnderWay = release.start(cluster(), time);
+    assembly.join(new SimulationFeature() {
+      @Override
+      public boolean isAwaited() {
+        return isUnderWay.getAsBoolean();
+      }
+    });
   }
 
   /** Collects the evictions of a world that {@linkplain #load loads} no input, such as a replay's. Call it before the start. */

@@ -13,6 +13,7 @@ import io.berth.manifests.internal.HelmHooks;
 import io.berth.objects.internal.ObjectBounds;
 import io.berth.objects.internal.defaults.ExtendedResourceToleration;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.script.Script;
@@ -38,9 +39,9 @@ public final class InputReader {
 
   /** The cluster and the manifests to read: the input, workload rules, and the manifests to apply with their default namespace. */
   public record Request(@Nullable LiveCluster cluster, List<Input> input, List<Path> ruleFiles, List<Input> apply, String namespace,
-      @Nullable Boolean toleratesExtendedResources) {
+      @Nullable Boolean toleratesExtendedResources, List<DelayedRelease<?>> releases) {
     public Request(@Nullable LiveCluster cluster, List<String> files, List<Path> ruleFiles, InputStream in) {
-      this(cluster, List.of(Input.ofFiles(files, in)), ruleFiles, List.of(), "default", null);
+      this(cluster, List.of(Input.ofFiles(files, in)), ruleFiles, List.of(), "default", null, List.of());
     }
   }
 
@@ -79,7 +80,8 @@ public final class InputReader {
     ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), expansion.script().brings().stream()).toList());
     given.leftOut.addAll(expansion.leftOut());
     SimulationInput input =
-        SimulationInput.of(inventory, rules, watched, tolerates, problems).withChanges(applied, given.leftOut, expansion.workloads());
+        SimulationInput.of(inventory, rules, watched, tolerates, request.releases(), problems)
+            .withChanges(applied, given.leftOut, expansion.workloads());
     return problems.hasErrors() ? null : new Scripted(input, expansion.script(), !changes.isEmpty());
   }
 

@@ -8,6 +8,7 @@ import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.KindCatalogue;
 import io.berth.objects.internal.PodPhases;
+import io.berth.simulator.internal.DelayedRelease;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Shortfall;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param customWorkloads the objects of kinds with a rule, as they are after the changes
  * @param rules the rules by which custom workloads were expanded
  * @param toleratesExtendedResources whether the admission plugin ExtendedResourceToleration is on; {@code null} if that is unknown
+ * @param releases the user's controllers that delete objects after their pods
  */
 public record SimulationInput(
     List<Manifest> classes,
@@ -55,11 +57,12 @@ public record SimulationInput(
     List<Shortfall> leftOut,
     List<HasMetadata> customWorkloads,
     WorkloadRules rules,
-    @Nullable Boolean toleratesExtendedResources) {
+    @Nullable Boolean toleratesExtendedResources,
+    List<DelayedRelease<?>> releases) {
 
   /** Sorts an inventory; what is left out becomes a warning. */
   public static SimulationInput of(Inventory inventory, WorkloadRules rules, Collection<ResourceKind<?>> watched,
-      @Nullable Boolean toleratesExtendedResources, Problems problems) {
+      @Nullable Boolean toleratesExtendedResources, List<DelayedRelease<?>> releases, Problems problems) {
     var sorter = new Sorter(inventory, watched, problems);
     inventory.manifests().forEach(sorter::add);
     if (sorter.nodes.isEmpty()) {
@@ -77,14 +80,14 @@ public record SimulationInput(
         List.of(),
         List.of(),
         List.of(),
-        rules, toleratesExtendedResources);
+        rules, toleratesExtendedResources, releases);
   }
 
   /** Returns the input with further changes. */
   SimulationInput withChanges(List<Manifest> more, List<Shortfall> unusable, List<HasMetadata> custom) {
     List<Manifest> all = Stream.concat(changes.stream(), more.stream()).toList();
     return new SimulationInput(classes, others, manifests, nodes, running, waiting, unknownNode, finished, all, unusable, custom, rules,
-        toleratesExtendedResources);
+        toleratesExtendedResources, releases);
   }
 
   /** Returns the input with these pods in place of its running and waiting ones. */
@@ -94,7 +97,7 @@ public record SimulationInput(
             .collect(Collectors.partitioningBy(m -> PodStates.isBound((Pod) m.object())));
     return new SimulationInput(
         classes, others, manifests, nodes, bound.get(true), bound.get(false), unknownNode, finished, changes, leftOut, customWorkloads,
-        rules, toleratesExtendedResources);
+        rules, toleratesExtendedResources, releases);
   }
 
   /** Returns the input with StatefulSets that create all their pods at once, except those with the given subjects. */
@@ -103,7 +106,7 @@ public record SimulationInput(
         list -> list.stream().map(manifest -> subjects.contains(manifest.subject()) ? manifest : Workloads.unordered(manifest)).toList();
     return new SimulationInput(
         classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), leftOut, customWorkloads,
-        rules, toleratesExtendedResources);
+        rules, toleratesExtendedResources, releases);
   }
 
   /** Returns the objects of the cluster, in an order in which each finds what its admission reads. */
