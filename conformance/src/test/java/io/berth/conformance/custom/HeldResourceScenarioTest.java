@@ -137,6 +137,17 @@ final class HeldResourceScenarioTest {
         .then(stage -> assertThat(stage.pod("urgent")).isOn("a3").evictsNobody()).run();
   }
 
+  /** The waiting pod could run on the other node, where the scheduler counts no nomination. */
+  @ParameterizedTest
+  @EnumSource(names = {"IN_CLUSTER", "IN_RACKS"})
+  void aPreemptorKeepsTheDrivesOfOneVictimWhileThoseOfTheOtherAreWiped(Drives drives) {
+    drives.addTo(Scenario.withNodes(inRack("a", "a1"), inRack("a", "a2")), 2, WIPE)
+        .running(needing(1, "x").uid("x").on("a1"), needing(1, "y").on("a1")).when("drives are attached", Drives::attach)
+        .arrives(needing(1, "waiting")).arrives(needing(2, "urgent").priority(9)).after(ofMinutes(1))
+        .when("one wipe is quick", stage -> stage.cluster().remove(Drives.lease("x", "a1", 1))).after(SOON).then(lacksDrives("waiting"))
+        .after(WIPE).then(stage -> assertThat(stage.pod("urgent")).isOn("a1").evictsExactly("x", "y")).run();
+  }
+
   static Stream<Arguments> remediesInEachScope() {
     return Stream.of(Remedy.values()).flatMap(remedy -> Stream.of(Drives.values()).map(drives -> Arguments.of(remedy, drives)));
   }
@@ -177,7 +188,11 @@ final class HeldResourceScenarioTest {
 
   /** The large job fits only the empty node, and needs all three drives. Two pods on the other node have one each. */
   private static Scenario turnForDrives(Drives drives) {
-    return drives.addTo(GpuCluster.withNodes(inRack("a", "small").cpu("3"), inRack("a", "empty").cpu("8")), 3, WIPE).inThisOrderOnly()
+    return turnForDrives(drives, WIPE);
+  }
+
+  private static Scenario turnForDrives(Drives drives, Duration wipe) {
+    return drives.addTo(GpuCluster.withNodes(inRack("a", "small").cpu("3"), inRack("a", "empty").cpu("8")), 3, wipe).inThisOrderOnly()
         .with(KaiQueue.of("a", "").withQuota("cpu", 20_000), KaiQueue.of("b", "").withQuota("cpu", 20_000))
         .running(job(1, "first", "a").on("small"), job(1, "second", "a").on("small")).when("drives are attached", Drives::attach)
         .arrives(job(3, "large", "a").cpu("8")).after(ofMinutes(10)).then(waits("large", "what it needs of Drives is reserved"));
@@ -211,6 +226,40 @@ final class HeldResourceScenarioTest {
         .then(stage -> assertThat(stage.pod("higher")).isScheduled().evictsNobody()).run();
     turnForDrives(Drives.IN_RACKS).arrives(job(1, "later", "b")).when("the job is deleted", stage -> stage.delete("large")).after(SOON)
         .then(stage -> assertThat(stage.pod("later")).isScheduled()).run();
+  }
+
+  @Tag("slow")
+  @Test
+  void aTurnAwaitsASlowWipe() {
+    turnForDrives(Drives.IN_RACKS, ofMinutes(20)).arrives(job(1, "later", "b")).when("a holder ends", ends("first")).after(ofMinutes(10))
+        .then(lacksDrives("later")).when("the other ends", ends("second")).after(ofMinutes(15)).then(lacksDrives("later"))
+        .then(waits("large", "what it needs of Drives is reserved")).after(ofMinutes(6)).then(isOn("large", "empty")).run();
+  }
+
+  @Tag("slow")
+  @Test
+  void aTurnEndsAtItsProgressDeadlineIfDrivesAreNeverWiped() {
+    turnForDrives(Drives.IN_RACKS, Duration.ofDays(9)).arrives(job(1, "later", "b")).when("a holder ends", ends("first"))
+        .when("the other ends", ends("second")).after(ofMinutes(235)).then(lacksDrives("later")).after(ofMinutes(10))
+        .then(stage -> assertThat(stage.pod("later")).isScheduled()).run();
+  }
+
+  /** A gang has both drives, and loses a member. Another job has waited for one, and fits the second node. */
+  private static Scenario afterLossOfMember(Drives drives) {
+    return drives.addTo(GpuCluster.withNodes(inRack("a", "a1"), inRack("a", "a2")), 2, ofSeconds(30))
+        .with(KaiQueue.of("a", "").withQuota("cpu", 20_000)).withPodGroups(podGroup("gang", 2))
+        .arrives(job(1, "m0", "a").podGroupName("gang"), job(1, "m1", "a").podGroupName("gang")).after(ofMinutes(1))
+        .when("drives are attached", Drives::attach).arrives(job(1, "other", "a")).when("a member is lost", ends("m1"))
+        .after(ofMinutes(1)).then(lacksDrives("other"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"IN_CLUSTER", "IN_RACKS"})
+  void aGangKeepsTheDrivesOfALostMemberForAWhile(Drives drives) {
+    afterLossOfMember(drives).arrives(job(1, "m2", "a").podGroupName("gang")).after(SOON)
+        .then(stage -> assertThat(stage.pod("m2")).isScheduled()).run();
+    afterLossOfMember(drives).after(ofMinutes(1).plus(SOON)).then(stage -> assertThat(stage.pod("other")).isScheduled()).run();
   }
 
   /** The later job needs all of the node whose free half the first job needs. */

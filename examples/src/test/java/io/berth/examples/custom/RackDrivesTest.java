@@ -96,4 +96,29 @@ final class RackDrivesTest {
         result -> assertThat(result.guesses()).noneMatch(guess -> guess.contains("Drives")));
     assertThat(wiping.loseZone("east").pending()).isEmpty();
   }
+
+  @Tag("slow")
+  @Test
+  void anAnswerHasAGuessIfAPodGetsTheDrivesOfOneThatTheSimulationHasPlaced() {
+    String job = """
+        apiVersion: v1
+        kind: Node
+        metadata: {name: n1, labels: {rack: a}}
+        status: {allocatable: {cpu: "4", memory: 16Gi, pods: "110"}}
+        ---
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: batch, namespace: default}
+        spec:
+          completions: COUNT
+          template:
+            metadata: {labels: {drives: "24"}, annotations: {berth.io/simulated-run-time: 10m}}
+            spec: {restartPolicy: Never, containers: [{name: c, image: batch}]}
+        """;
+
+    assertThat(WhatIf.ofText(job.replace("COUNT", "2")).withPlugin("Drives", RackDrives::create).run().guesses())
+        .anyMatch(guess -> guess.contains("the Drives of pod default/batch-"));
+    assertThat(WhatIf.ofText(job.replace("COUNT", "1")).withPlugin("Drives", RackDrives::create).run().guesses())
+        .noneMatch(guess -> guess.contains("Drives"));
+  }
 }

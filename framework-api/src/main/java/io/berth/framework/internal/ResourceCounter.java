@@ -8,6 +8,9 @@ public interface ResourceCounter extends Plugin {
   /** Returns a value that is equal for pods which need the same amounts. */
   Object needOf(PodInfo pod);
 
+  /** Returns whether the pod needs any amount. */
+  boolean isNeededBy(PodInfo pod);
+
   /** Returns whether an amount can stay in use after its pod. Otherwise the scheduler ignores the plugin's {@code VictimExtensions}. */
   boolean outlastsPods();
 

@@ -102,7 +102,7 @@ final class SoonestRoom {
     Handle handle = parts.handle();
     PodEnds ends = parts.ends();
     BackfillQueueView queues = parts.queues();
-    this.departed = Stream.of(departed, queues.endedPods(), parts.services().unreleased.ofCustomPlugins(handle)).flatMap(List::stream)
+    this.departed = Stream.of(departed, queues.endedPods(), parts.services().unreleased.ofCountedResources(handle)).flatMap(List::stream)
         .distinct().toList();
     this.handle = handle;
     SchedulerServices services = parts.services();
@@ -156,9 +156,13 @@ final class SoonestRoom {
 
   /** Returns whether the job would start in the room now, if the counted resources that nodes share had enough for it. */
   boolean lacksOnlyAmounts(Room room) {
-    TrialView present = afterEndOf(List.of());
-    return !held.amounts().neededBy(room.placed).isEmpty() && !StartCheck.wouldStart(handle, room.placed, present).isSuccess()
-        && StartCheck.wouldStart(handle, room.placed, present.assuming(Assumption.NO_SHARED_COUNTS)).isSuccess();
+    return !held.amounts().neededBy(room.placed).isEmpty() && !startsNow(room)
+        && StartCheck.wouldStart(handle, room.placed, afterEndOf(List.of()).assuming(Assumption.NO_SHARED_COUNTS)).isSuccess();
+  }
+
+  /** Returns whether the job would start in the room without any end or release. */
+  boolean startsNow(Room room) {
+    return StartCheck.wouldStart(handle, room.placed, afterEndOf(List.of())).isSuccess();
   }
 
   /** Returns room for which no pod has to end, or {@code null}. That takes one probe. */

@@ -72,7 +72,8 @@ import org.slf4j.event.Level;
  * </ul>
  *
  * <p>A hold covers nodes, devices, queues and {@linkplain HeldAmounts counted resources}. While the job lacks nothing but an amount that
- * nodes share, only its amounts are held: its nodes could stand idle for hours. If other pods take them, the turn holds both.
+ * nodes share, only its amounts are held: its nodes could stand idle for hours. If other pods take them, the turn holds both. An
+ * amount that a controller has yet to release is awaited for as long as a running pod would be.
  *
  * <p>A hold does not cover what another plugin counts across nodes. For example, a gang waits for the licence of a pod that will end. If a
  * later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes would stand idle for
@@ -125,6 +126,10 @@ final class Turn {
   private Instant lastEndAt;
   /** The awaited pods that have ended within the time for a release. */
   private final List<PodInfo> departed = new ArrayList<>();
+  /** The ended pods whose counted amounts were coming free during the turn, and are not released yet. */
+  private final List<PodInfo> releasing;
+  /** Whether all awaited pods have ended, and the job cannot start until some of those amounts are released. */
+  private boolean awaitsRelease;
   private State state = State.DRAINING;
   private Instant obstructedAt;
   private final Instant began;
@@ -179,6 +184,7 @@ final class Turn {
     this.queues = parts.queues;
     this.choice = choice;
     holdsNodes = !choice.lacksOnlyAmounts;
+    releasing = new ArrayList<>(services.unreleased.ofCountedResources(handle));
     firstAwaited = uids(choice.awaited());
     progressAt = handle.timers().now();
     lastEndAt = progressAt;
@@ -361,10 +367,10 @@ final class Turn {
     // 1. A turn without progress ends, or one job could keep the cluster idle.
     if (!now.isBefore(expiry())) {
       ends.giveUpOn(awaited.values());
-      return new End(state == State.FREE ? "it has not started although its capacity was free" : "no awaited pod has ended in time");
+      return new End(whyExpired());
     }
     updateWaitForReleases(now);
-    var search = new SoonestRoom(parts, job, departed);
+    var search = new SoonestRoom(parts, job, Stream.concat(departed.stream(), releasing.stream()).toList());
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
 
     // 2. A held node that is away may return, so the room on the others is kept for a while.
@@ -383,6 +389,7 @@ final class Turn {
     Choice best = withoutSearch == null ? best(search, held) : null;
     if (best != null) {
       put(job, best);
+      setAwaitsRelease(awaited.isEmpty() && !releasing.isEmpty() && !search.startsNow(best.nodes), now);
     } else if (isWorthSittingOut(search, held, now)) {
       sitOutObstacle();
     } else {
@@ -398,6 +405,26 @@ final class Turn {
     return null;
   }
 
+  private String whyExpired() {
+    if (awaitsRelease) {
+      return "a counted resource has not been released in time";
+    }
+    return state == State.FREE ? "it has not started although its capacity was free" : "no awaited pod has ended in time";
+  }
+
+  /** After the release, the job gets its whole time to start. */
+  private void setAwaitsRelease(boolean awaits, Instant now) {
+    if (awaitsRelease && !awaits && awaited.isEmpty()) {
+      progressAt = now;
+    }
+    awaitsRelease = awaits;
+  }
+
+  /** Returns whether a release, or the lack of one, may change the turn. */
+  boolean countsOnRelease() {
+    return !releasing.isEmpty();
+  }
+
   /** An obstacle that follows the end of an awaited pod may be that pod's devices or volumes. So it counts from that end. */
   private void updateWaitForReleases(Instant now) {
     if (state != State.OBSTRUCTED) {
@@ -406,6 +433,8 @@ final class Turn {
     if (!now.isBefore(lastEndAt.plus(RELEASE_TIME))) {
       departed.clear();
     }
+    releasing.removeIf(pod -> !parts.services.unreleased.isOverdue(pod));
+    releasing.addAll(parts.services.unreleased.ofCountedResources(handle));
   }
 
   private void announceIfDue(Instant now) {
@@ -539,7 +568,8 @@ final class Turn {
     JobRoom earlier = entry;
     var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
     // Nodes that have been drained for the job are not given up in the moment before the release of an amount.
-    boolean withNodes = !next.lacksOnlyAmounts || (holdsNodes && next.awaited.isEmpty());
+    boolean isReleaseNear = next.awaited.isEmpty() && releasing.stream().noneMatch(parts.services.unreleased::isOverdue);
+    boolean withNodes = !next.lacksOnlyAmounts || (holdsNodes && isReleaseNear);
     boolean sameNotice = earlier != null && withNodes == holdsNodes && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
     if (earlier != null && sameNotice && isJobUnchanged(job) && isHeld(next)) {
       amend(inQueues); // the job may have moved to other queues
@@ -730,7 +760,7 @@ final class Turn {
 
   /** Returns when the turn is given up unless it makes progress. */
   private Instant expiry() {
-    if (awaited.isEmpty()) { // the room is free, so the job only has to start
+    if (awaited.isEmpty() && !awaitsRelease) { // the room is free, so the job only has to start
       return Collections.max(List.of(progressAt, lastEndAt)).plus(START_TIME);
     }
     Instant afterOnePeriod = progressAt.plus(parts.args.progressDeadline());

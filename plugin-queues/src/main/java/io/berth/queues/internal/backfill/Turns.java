@@ -166,6 +166,11 @@ final class Turns implements HeldRoom.TurnGiver {
         clusterChanged();
       }
     });
+    services.unreleased.onRelease(() -> {
+      if (turns.stream().anyMatch(Turn::countsOnRelease)) {
+        clusterChanged();
+      }
+    });
     EmptyCluster.of(handle).onChange(this::reviewPauses);
     handle.usage(Turns::readiness).addListener((before, after) -> reviewPauses());
   }

@@ -39,7 +39,7 @@ final class ClusterCount extends SharedCount {
     if (requested.isEmpty() || isIgnored()) {
       return PreFilterDecision.skip();
     }
-    List<Winners> winners = winnersBefore(pod);
+    Map<String, List<Shortage.Hold>> holds = holdsAgainst(pod);
     Map<String, Shortage> shortages = new TreeMap<>();
     for (Map.Entry<String, Long> entry : requested.entrySet()) {
       String pool = entry.getKey();
@@ -49,7 +49,7 @@ final class ClusterCount extends SharedCount {
         return PreFilterDecision.reject(
             Status.unresolvable(insufficient(pool) + ": the pod needs " + need + ", and the capacity is " + total));
       }
-      shortages.compute(pool, (same, none) -> shortage(pod, pool, need, total, winners));
+      shortages.compute(pool, (same, none) -> shortage(pod, pool, need, total, holds.getOrDefault(pool, List.of())));
     }
     if (shortages.isEmpty()) {
       return PreFilterDecision.skip();

@@ -151,6 +151,11 @@ abstract sealed class Count implements CountedResource, ResourceCounter, VictimE
   }
 
   @Override
+  public final boolean isNeededBy(PodInfo pod) {
+    return !needs.counted(pod).isEmpty();
+  }
+
+  @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
     List<ClusterEventWithHint<?>> events = new ArrayList<>(objectEvents);
     events.add(new ClusterEventWithHint<>(moreMayBeFree, null, null));

@@ -56,7 +56,7 @@ final class DomainCount extends SharedCount implements SnapshotListener {
     if (need == 0 || isIgnored()) {
       return PreFilterDecision.skip();
     }
-    List<Winners> winners = winnersBefore(pod);
+    Map<String, List<Shortage.Hold>> holds = holdsAgainst(pod);
     Map<String, Shortage> shortages = new HashMap<>();
     Map<String, Status> closed = new HashMap<>();
     for (String domain : domains.all()) {
@@ -66,7 +66,7 @@ final class DomainCount extends SharedCount implements SnapshotListener {
       } else if (need > total) {
         closed.put(domain, tooSmall);
       } else {
-        shortages.compute(domain, (same, none) -> shortage(pod, domain, need, total, winners));
+        shortages.compute(domain, (same, none) -> shortage(pod, domain, need, total, holds.getOrDefault(domain, List.of())));
       }
     }
     state.write(dryRunKey, new DryRun(shortages, closed, Map.of()));

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * A counted resource whose pools several nodes share.
  *
  * <p>The {@link PoolUse} shows bindings, deletions and the steps of trials. PreFilter adds what is held for nominated pods and for the
- * jobs whose turn it is, because the scheduler counts those only on their own nodes. It notes each pool that has too little. Filter
- * rejects the nodes of such a pool, until a dry run of preemption has removed enough pods.
+ * {@linkplain HeldAmounts holds of jobs}, because the scheduler counts those only on their own nodes. It notes each pool that has too little.
+ * Filter rejects the nodes of such a pool, until a dry run of preemption has removed enough pods.
  */
 abstract sealed class SharedCount extends Count implements PreFilterExtensions, NominationExtensions, HeldAmounts.Counter
     permits ClusterCount, DomainCount {
@@ -52,8 +52,8 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
    */
   record DryRun(Map<String, Shortage> shortages, Map<String, Status> closed, Map<String, Map<String, Long>> removed) {}
 
-  /** The pods of one request for room or one turn, each with its node, and the pods that leave for them. */
-  record Winners(List<PodInfo> pods, List<PodInfo> victims) {}
+  /** The pods of one request for room or one hold, each with its node, and the pods that leave for them. */
+  private record Winners(List<PodInfo> pods, List<PodInfo> victims) {}
 
   SharedCount(Handle handle, String name, Function<PodInfo, Map<String, Long>> needs,
       BiFunction<String, Map<String, Long>, Map<String, Long>> poolsOnNode) {
@@ -71,18 +71,40 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
     return services.held.view().assumes(Assumption.NO_SHARED_COUNTS);
   }
 
-  /** Returns the pods whose amounts the pod must leave alone: the nominated ones, and then those of turns. */
-  final List<Winners> winnersBefore(PodInfo pod) {
+  /** Returns the amounts that the pod must leave alone, by pool: those of nominated pods, and then those of jobs' holds. */
+  final Map<String, List<Shortage.Hold>> holdsAgainst(PodInfo pod) {
     if (isAboutEmptyCluster()) {
-      return List.of();
+      return Map.of();
     }
-    List<Winners> all = new ArrayList<>(nominatedBefore(pod));
-    for (JobRoom turn : services.held.amounts().against(pod)) {
-      List<PodInfo> pods = turn.arriving().stream().filter(place -> !place.standIn() && !nominated.containsKey(place.pod().uid()))
-          .map(place -> latest(place.pod()).withNodeName(place.node())).filter(this::awaitsAmount).toList();
-      all.add(new Winners(pods, Stream.concat(turn.view().awaited().stream(), services.unreleased.all().stream()).toList()));
+    Map<String, List<Shortage.Hold>> byPool = new HashMap<>();
+    nominatedBefore(pod).forEach(winners -> addHolds(winners, byPool));
+    services.held.amounts().against(pod).forEach(hold -> addHolds(winnersOf(hold), byPool));
+    return byPool;
+  }
+
+  private Winners winnersOf(JobRoom hold) {
+    if (hold.reason() != JobRoom.Reason.TURN) { // each lost pod stands in for its replacement
+      return new Winners(hold.view().awaited(), List.of());
     }
-    return List.copyOf(all);
+    List<PodInfo> pods = hold.arriving().stream().filter(place -> !place.standIn() && !nominated.containsKey(place.pod().uid()))
+        .map(place -> latest(place.pod()).withNodeName(place.node())).filter(this::awaitsAmount).toList();
+    return new Winners(pods, Stream.concat(hold.view().awaited().stream(), services.unreleased.all().stream()).toList());
+  }
+
+  /** What a pod or its objects still have is in use, and so need not be held. */
+  private void addHolds(Winners winners, Map<String, List<Shortage.Hold>> byPool) {
+    Map<String, Long> lacking = new HashMap<>();
+    for (PodInfo winner : winners.pods) {
+      use.poolsOf(winner.nodeName(), needs.counted(winner))
+          .forEach((pool, need) -> lacking.merge(pool, Math.max(0, need - amountOf(winner.uid(), pool)), Long::sum));
+    }
+    Map<String, List<String>> victims = new HashMap<>();
+    for (PodInfo victim : winners.victims) {
+      use.of(victim.uid()).keySet().forEach(pool -> victims.computeIfAbsent(pool, _ -> new ArrayList<>()).add(victim.uid()));
+    }
+    lacking.values().removeIf(amount -> amount == 0);
+    lacking.forEach((pool, amount) -> byPool.computeIfAbsent(pool, _ -> new ArrayList<>())
+        .add(new Shortage.Hold(amount, victims.getOrDefault(pool, List.of()))));
   }
 
   /** As with room on nodes, the pods of the pod's own request do not count. */
@@ -124,33 +146,21 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
   }
 
   /** Returns the balance of a pool if it has too little for the pod, or else {@code null}. */
-  final @Nullable Shortage shortage(PodInfo pod, String pool, long need, long capacity, List<Winners> allWinners) {
+  final @Nullable Shortage shortage(PodInfo pod, String pool, long need, long capacity, List<Shortage.Hold> holds) {
     boolean isEmpty = isAboutEmptyCluster();
     // After a failed binding, the pod's own objects may hold its amount already.
-    long more = isEmpty ? need : need - amountOf(pod, pool);
+    long more = isEmpty ? need : need - amountOf(pod.uid(), pool);
     if (more <= 0) {
       return null;
     }
-    List<Shortage.Hold> holds = new ArrayList<>();
     Map<String, Long> victims = new HashMap<>();
-    for (Winners winners : allWinners) {
-      long amount = winners.pods.stream().mapToLong(winner -> lackOf(winner, pool)).sum();
-      if (amount > 0) {
-        List<PodInfo> freeing = winners.victims.stream().filter(victim -> amountOf(victim, pool) > 0).toList();
-        freeing.forEach(victim -> victims.put(victim.uid(), amountOf(victim, pool)));
-        holds.add(new Shortage.Hold(amount, freeing.stream().map(PodInfo::uid).toList()));
-      }
-    }
+    holds.forEach(hold -> hold.victims().forEach(uid -> victims.put(uid, amountOf(uid, pool))));
     var shortage = new Shortage(pool, (isEmpty ? use.totalWithoutObjects(pool) : use.total(pool)) + more - capacity, holds, victims);
     return shortage.remainsWithout(Map.of()) ? shortage : null;
   }
 
-  private long amountOf(PodInfo pod, String pool) {
-    return use.of(pod.uid()).getOrDefault(pool, 0L);
-  }
-
-  private long lackOf(PodInfo winner, String pool) {
-    return Math.max(0, use.poolsOf(winner.nodeName(), needs.counted(winner)).getOrDefault(pool, 0L) - amountOf(winner, pool));
+  private long amountOf(String uid, String pool) {
+    return use.of(uid).getOrDefault(pool, 0L);
   }
 
   @Override

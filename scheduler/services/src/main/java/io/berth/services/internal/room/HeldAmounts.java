@@ -12,14 +12,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The turns that hold amounts of counted resources which several nodes share, such as licences or the drives of a rack. The plugins of
- * those resources read them in PreFilter. A turn that also holds nodes is in the {@link HeldRoom} too, and the same pods may pass both.
+ * The holds on amounts of counted resources which several nodes share, such as licences or the drives of a rack. They are those of turns,
+ * and those for the replacements of lost pods. The plugins of the resources read them in PreFilter. A hold that also covers nodes is in the
+ * {@link HeldRoom} too, and the same pods may pass both.
  */
 public final class HeldAmounts {
   private final RoomTracker room;
   private final List<Counter> counters = new ArrayList<>();
   /** Copied on write, because a query that reads a pod's gang may notice a lost member. */
-  private final List<JobRoom> turns = new CopyOnWriteArrayList<>();
+  private final List<JobRoom> holds = new CopyOnWriteArrayList<>();
 
   /** The plugin of such a resource. */
   public interface Counter {
@@ -67,21 +68,40 @@ public final class HeldAmounts {
       end(earlier);
     }
     if (!counters.isEmpty()) {
-      turns.add(turn);
+      holds.add(turn);
     }
   }
 
+  /** Follows the {@link HeldRoom}. The holds of a rollout are many, so only those that need an amount are kept. */
+  void follow(RoomHold hold, boolean inForce) {
+    if (counters.isEmpty() || !(hold instanceof JobRoom job) || !isForLostPods(job)) {
+      return;
+    }
+    if (!inForce) {
+      end(job);
+    } else if (!countersOf(job.view().awaited()).isEmpty() && !holds.contains(job)) {
+      holds.add(job);
+    }
+  }
+
+  private static boolean isForLostPods(JobRoom hold) {
+    return switch (hold.reason()) {
+      case LOST_MEMBERS, LOST_JOB, REPLICAS -> true;
+      case TURN, TURN_AT_LIMIT, STARTING_NODES, LATER_PODS, KEPT_PLACES -> false;
+    };
+  }
+
   /** Ends the hold, and retries the pods that it may have kept out. */
-  public void end(JobRoom turn) {
-    if (turns.remove(turn)) {
-      countersOf(turn.arriving().stream().filter(place -> !place.standIn()).map(RoomRequest.Placement::pod).toList())
+  public void end(JobRoom hold) {
+    if (holds.remove(hold)) {
+      countersOf(hold.arriving().stream().filter(place -> !place.standIn() || isForLostPods(hold)).map(RoomRequest.Placement::pod).toList())
           .forEach(Counter::holdEnded);
     }
   }
 
-  /** Returns the turns whose amounts the pod must leave alone in the present search. A pod that has won room goes before them. */
+  /** Returns the holds whose amounts the pod must leave alone in the present search. A pod that has won room goes before them. */
   public List<JobRoom> against(PodInfo pod) {
-    return turns.isEmpty() || !room.held().ownNode(pod).isEmpty() ? List.of()
-        : turns.stream().filter(turn -> room.precedence().accessTo(turn, pod) == JobRoom.Access.CLOSED).toList();
+    return holds.isEmpty() || !room.held().ownNode(pod).isEmpty() ? List.of()
+        : holds.stream().filter(hold -> room.precedence().accessTo(hold, pod) == JobRoom.Access.CLOSED).toList();
   }
 }

@@ -60,7 +60,7 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
-  private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
+  private BiConsumer<RoomHold, Boolean> onChange;
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable Supplier<TurnGiver> turnsFactory;
   @Nullable TurnGiver turns;
@@ -82,9 +82,10 @@ public final class HeldRoom {
   HeldRoom(RoomTracker room) {
     this.room = room;
     this.amounts = new HeldAmounts(room);
+    onChange = amounts::follow;
   }
 
-  /** Returns what turns hold of the counted resources that nodes share. */
+  /** Returns what is held of the counted resources that nodes share. */
   public HeldAmounts amounts() {
     return amounts;
   }

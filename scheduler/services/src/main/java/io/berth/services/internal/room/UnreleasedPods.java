@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.Alarm;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +76,16 @@ public final class UnreleasedPods {
 
   /** Returns those of them for which a custom plugin of the handle's profile still has resources. */
   public List<PodInfo> ofCustomPlugins(Handle profile) {
-    List<VictimExtensions> plugins = profile.runner().victimExtensions().stream().filter(BuiltInPlugin::isCustom).toList();
+    return of(profile, BuiltInPlugin::isCustom);
+  }
+
+  /** Returns those of them whose objects still hold an amount of a counted resource of the handle's profile. */
+  public List<PodInfo> ofCountedResources(Handle profile) {
+    return of(profile, ResourceCounter.class::isInstance);
+  }
+
+  private List<PodInfo> of(Handle profile, Predicate<VictimExtensions> selected) {
+    List<VictimExtensions> plugins = profile.runner().victimExtensions().stream().filter(selected).toList();
     return plugins.isEmpty() ? List.of()
         : comingFree.values().stream().filter(pod -> !CustomReleases.unreleased(plugins, List.of(pod)).isEmpty()).toList();
   }
@@ -84,7 +95,8 @@ public final class UnreleasedPods {
     return byUid.values().stream().map(Entry::pod).toList();
   }
 
-  boolean isOverdue(PodInfo pod) {
+  /** Returns whether the pod has yet to release something that no longer counts as coming free. */
+  public boolean isOverdue(PodInfo pod) {
     return byUid.containsKey(pod.uid()) && !comingFree.containsKey(pod.uid());
   }
 

@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.FactoryWithRules;
+import io.berth.framework.internal.ResourceCounter;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.KindCatalogue;
@@ -18,6 +19,7 @@ import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UnreleasedPods;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,17 @@ public final class CustomPluginsView {
   public List<ResourceKind<?>> ownKinds() {
     return room.parts().customLimits().watchedKinds().stream()
         .filter(kind -> KindCatalogue.entries().stream().noneMatch(entry -> entry.versions().contains(kind))).toList();
+  }
+
+  /** Returns the counted resources that objects can hold, of which the pod needs an amount and has no object. */
+  public List<String> resourcesWithoutObjects(Pod pod) {
+    if (!room.unreleased().hasCustomPlugins()) {
+      return List.of();
+    }
+    PodInfo info = PodInfo.of(pod, room.handle().effectiveRequests());
+    return room.profileOf(info.schedulerName()).runner().victimExtensions().stream()
+        .filter(plugin -> plugin instanceof ResourceCounter counter && counter.isNeededBy(info) && plugin.unreleased(info).isEmpty())
+        .map(VictimExtensions::name).toList();
   }
 
   /** Returns the ended pods for which the plugins may still have resources, by node. */

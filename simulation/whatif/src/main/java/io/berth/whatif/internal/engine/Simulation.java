@@ -386,6 +386,7 @@ public final class Simulation {
   public void warnOfWaits(Problems out) {
     world.warnOfTimedRefusals(out);
     AwaitedReleases.warn(world, this::pending, out);
+    world.instantReleases.warn(out);
   }
 
   /** Returns the pods of the marked state whose replacements have got a later alternative of a claim. */

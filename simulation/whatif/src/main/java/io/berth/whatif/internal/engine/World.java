@@ -93,6 +93,7 @@ public final class World implements AutoCloseable {
   private final AwaitedRefusals refusals;
   private final AwaitedGangEvictions gangEvictions;
   private final AwaitedHolds holds;
+  final InstantReleases instantReleases = new InstantReleases(this);
 
   private @Nullable SelectiveRetries selectiveRetries;
   private Runnable beforeStart = () -> {};
@@ -407,6 +408,7 @@ public final class World implements AutoCloseable {
     jobs.follow(plane);
     evictions.watch(plane.events());
     input.releases().forEach(this::release);
+    instantReleases.watch(plane.events());
     return plane;
   }
 
