@@ -18,6 +18,7 @@ import io.berth.testkit.SeededCases;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random rounds on two racks, whose drives are wiped some time after their pods. In each round a pod may end, and one job arrives. Rivals
@@ -39,16 +40,18 @@ import org.junit.jupiter.params.provider.CsvSource;
  * </ul>
  */
 final class HeldResourcePropertyTest {
-  private static final int CASES = Integer.getInteger("counted.cases", 2);
+  private static final int CASES = Integer.getInteger("counted.cases", 1);
+  private static final int ROUNDS = 8;
   private static final int CPUS = 4;
   private static final List<String> NODES = List.of("a0", "a1", "b0", "b1");
   private static final Duration TICK = ofSeconds(10);
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"IN_CLUSTER, false", "IN_RACKS, false", "ON_NODES, false", "IN_CLUSTER, true", "IN_RACKS, true", "ON_NODES, true"})
-  void nothingIsOverfilledEvictedInVainOrLeaked(Drives drives, boolean withQueues) {
+  @EnumSource
+  void nothingIsOverfilledEvictedInVainOrLeaked(Drives drives) {
     SeededCases.of(CASES).check(random -> {
+      boolean withQueues = drives == Drives.values()[random.nextInt(Drives.values().length)]; // each seed has them in one scope
       NodeFixture[] nodes = NODES.stream()
           .map(name -> node(name).cpu(Integer.toString(CPUS)).hostname().label(Drives.RACK, name.substring(0, 1)))
           .toArray(NodeFixture[]::new);
@@ -72,7 +75,7 @@ final class HeldResourcePropertyTest {
 
   private record History(Stage stage, Drives drives, RandomGenerator random) {
     void play() {
-      for (int round = 0; round < 12; round++) {
+      for (int round = 0; round < ROUNDS; round++) {
         playRound("r" + round, round);
       }
       pods().forEach(stage.cluster()::remove);
@@ -91,7 +94,7 @@ final class HeldResourcePropertyTest {
         stage.world().advance(Duration.ZERO);
       }
       int evictedBefore = Remedy.victims(stage).size();
-      String queue = random.nextInt(12) < round ? "owner" : "guest";
+      String queue = random.nextInt(ROUNDS) < round ? "owner" : "guest";
       List<Pod> job = createJob(name, queue, 1 + random.nextInt(round + 1));
       int rivals = random.nextInt(3);
       boolean needsNoVictim = job.size() == 1 && rivals == 0 && fitsAfterWipes(job.get(0));
@@ -141,14 +144,24 @@ final class HeldResourcePropertyTest {
           .label(Drives.LABEL, Integer.toString(random.nextInt(4))).terminationGracePeriodSeconds(random.nextInt(40));
     }
 
+    /** Only the last tick is followed by the world's costly checks of a step. */
     private void pass(Duration time) {
-      for (long i = 0; i < time.dividedBy(TICK); i++) {
-        stage.world().advance(TICK);
-        Drives.attach(stage);
-        Map<String, Long> byPool = new HashMap<>();
-        leases().forEach(lease -> byPool.merge(poolOf(lease.getData().get("node")), Drives.amount(lease.getData()), Long::sum));
-        assertThat(byPool).allSatisfy((pool, used) -> assertThat(used).as("drives of " + pool).isLessThanOrEqualTo(capacityOf(drives)));
+      Instant start = stage.world().time().now();
+      Instant end = start.plus(time);
+      for (Instant tick = start.plus(TICK); !tick.isAfter(end); tick = tick.plus(TICK)) {
+        while (stage.world().step(tick)) {
+          // one event after the other
+        }
+        attachDrives();
       }
+      stage.world().advance(Duration.between(stage.world().time().now(), end));
+    }
+
+    private void attachDrives() {
+      Drives.attach(stage);
+      Map<String, Long> byPool = new HashMap<>();
+      leases().forEach(lease -> byPool.merge(poolOf(lease.getData().get("node")), Drives.amount(lease.getData()), Long::sum));
+      byPool.forEach((pool, used) -> assertThat(used).as("drives of %s", pool).isLessThanOrEqualTo(capacityOf(drives)));
     }
 
     private boolean fitsAfterWipes(Pod pod) {

@@ -290,8 +290,8 @@ public final class WhatIf {
 
   /**
    * Returns a copy in which each of these objects is deleted this long after its pod has ended, as your controller would delete it. That
-   * frees what it {@linkplain io.berth.framework.usage.CountedResource#heldBy holds}. Nothing creates such objects for new pods, so an answer
-   * has a guess if a pod may have got the amount of one that the simulation has placed.
+   * frees what it {@linkplain io.berth.framework.usage.CountedResource#heldBy holds}. Nothing creates such objects for new pods,
+   * so an answer has a guess if a pod may have got the amount of one that the simulation has placed.
    *
    * @param podUid returns the UID of an object's pod, or {@code null} if the object stays
    */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * A counted resource whose pools several nodes share.
  *
  * <p>The {@link PoolUse} shows bindings, deletions and the steps of trials. PreFilter adds what is held for nominated pods and for the
- * {@linkplain HeldAmounts holds of jobs}, because the scheduler counts those only on their own nodes. It notes each pool that has too little.
- * Filter rejects the nodes of such a pool, until a dry run of preemption has removed enough pods.
+ * {@linkplain HeldAmounts holds of jobs}, because the scheduler counts those only on their own nodes. It notes each pool that has too
+ * little. Filter rejects the nodes of such a pool, until a dry run of preemption has removed enough pods.
  */
 abstract sealed class SharedCount extends Count implements PreFilterExtensions, NominationExtensions, HeldAmounts.Counter
     permits ClusterCount, DomainCount {
@@ -73,12 +73,11 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
 
   /** Returns the amounts that the pod must leave alone, by pool: those of nominated pods, and then those of jobs' holds. */
   final Map<String, List<Shortage.Hold>> holdsAgainst(PodInfo pod) {
-    if (isAboutEmptyCluster()) {
-      return Map.of();
-    }
     Map<String, List<Shortage.Hold>> byPool = new HashMap<>();
-    nominatedBefore(pod).forEach(winners -> addHolds(winners, byPool));
-    services.held.amounts().against(pod).forEach(hold -> addHolds(winnersOf(hold), byPool));
+    if (!isAboutEmptyCluster()) {
+      nominatedBefore(pod).forEach(winners -> addHolds(winners, byPool));
+      services.held.amounts().against(pod).forEach(hold -> addHolds(winnersOf(hold), byPool));
+    }
     return byPool;
   }
 
