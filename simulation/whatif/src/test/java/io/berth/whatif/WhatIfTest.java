@@ -23,6 +23,7 @@ import io.berth.whatif.result.PodChange;
 import io.berth.whatif.result.Rejection;
 import io.berth.whatif.result.SimulationResult;
 import io.berth.whatif.result.ZoneLoss;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -33,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,6 +82,22 @@ class WhatIfTest {
     assertThat(result.everythingRuns()).isFalse();
     assertThat(result.toString()).endsWith("2 placed, 1 pending\n");
     assertThat(result.toJson()).contains("\"placed\": 2");
+  }
+
+  @Test
+  void aRejectionListsTheHundredNodesWithTheFewestObjectionsAndCountsAll() {
+    List<HasMetadata> objects = new ArrayList<>(List.of(web(1)));
+    IntStream.range(100, 220).mapToObj(i -> node("n" + i, i < 218 ? 0 : 1))
+        .forEach(node -> objects.add(node.edit().editOrNewSpec().withUnschedulable().endSpec().build()));
+
+    SimulationResult result = WhatIf.of(objects).run();
+
+    assertThat(result.pending().getFirst().rejections()).singleElement().satisfies(rejection -> {
+      assertThat(rejection.nodes()).hasSize(100).startsWith("n218", "n219", "n100").endsWith("n197");
+      assertThat(rejection.nodeCount()).isEqualTo(120);
+    });
+    assertThat(result.toString()).contains("n218, n219, n100, n101, n102 and 115 more");
+    assertThat(result.toJson()).contains("\"nodeCount\": 120");
   }
 
   @Test

@@ -176,6 +176,7 @@ class ReportsTest {
                 reasons:
                 - Insufficient cpu
                 - Too many pods
+                nodeCount: 6
                 nodes:
                 - n1
                 - n3
@@ -187,6 +188,7 @@ class ReportsTest {
                 code: Unschedulable
                 reasons:
                 - because
+                nodeCount: 1
                 nodes:
                 - n2
             leftOut:

@@ -3,7 +3,6 @@ package io.berth.whatif.internal.engine;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
-import io.berth.framework.Status;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.objects.internal.VolumeKinds;
@@ -26,8 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,8 @@ public final class PendingReasons {
 
   /** Beyond so many different groups a table is not read anyway. */
   private static final int GROUPS_FOR_A_TABLE = 20;
+  /** Whole lists would make a report grow with the number of nodes times that of pending pods. */
+  private static final int NODES_FOR_A_REJECTION = 100;
 
   private static final Pattern MISSING_VOLUME_CLAIM = Pattern.compile("persistentvolumeclaim \"([^\"]+)\" not found");
   private static final Pattern MISSING_GROUP =
@@ -165,26 +168,46 @@ public final class PendingReasons {
   }
 
   /** The first objection on each node, nodes with the same together. */
-  public static List<Rejection> rejections(Explanation explanation) {
-    var nodes = new LinkedHashMap<Rejection, List<String>>();
-    Explanation.Verdict whole = firstObjection(explanation.preFilter());
+  private static List<Rejection> rejections(Explanation explanation) {
+    var nodes = new LinkedHashMap<Rejection, List<Explanation.NodeExplanation>>();
     for (Explanation.NodeExplanation node : explanation.nodes()) {
-      Explanation.Verdict first = whole != null ? whole : firstObjection(node.verdicts());
+      Explanation.Verdict first = firstObjection(explanation, node);
       if (first != null) {
         var status = first.status();
         var kind = new Rejection(first.plugin(), status.code().toString(), status.reasons(), List.of());
-        nodes.computeIfAbsent(kind, k -> new ArrayList<>()).add(node.nodeName());
+        nodes.computeIfAbsent(kind, k -> new ArrayList<>()).add(node);
       }
     }
     return nodes.entrySet().stream()
-        .map(e -> new Rejection(e.getKey().plugin(), e.getKey().code(), e.getKey().reasons(), e.getValue()))
+        .map(e -> new Rejection(e.getKey().plugin(), e.getKey().code(), e.getKey().reasons(), listed(e.getValue()), e.getValue().size()))
         .toList();
+  }
+
+  /** Of too many nodes, those with the fewest objections are listed, since removing this one helps most there. Ties keep their order. */
+  private static List<String> listed(List<Explanation.NodeExplanation> nodes) {
+    Stream<Explanation.NodeExplanation> ordered = nodes.size() <= NODES_FOR_A_REJECTION ? nodes.stream()
+        : nodes.stream().collect(Collectors.groupingBy(PendingReasons::objections, TreeMap::new, Collectors.toList()))
+            .values().stream().flatMap(List::stream);
+    return ordered.limit(NODES_FOR_A_REJECTION).map(Explanation.NodeExplanation::nodeName).toList();
+  }
+
+  private static long objections(Explanation.NodeExplanation node) {
+    return node.verdicts().stream().filter(PendingReasons::objects).count();
+  }
+
+  private static boolean objects(Explanation.Verdict verdict) {
+    return !verdict.status().isSuccess() && !verdict.status().isSkip();
+  }
+
+  /** Returns the objection of a PreFilter plugin, else the first one on this node, else {@code null}. */
+  public static Explanation.@Nullable Verdict firstObjection(Explanation explanation, Explanation.NodeExplanation node) {
+    Explanation.Verdict whole = firstObjection(explanation.preFilter());
+    return whole != null ? whole : firstObjection(node.verdicts());
   }
 
   private static Explanation.@Nullable Verdict firstObjection(List<Explanation.Verdict> verdicts) {
     for (Explanation.Verdict verdict : verdicts) {
-      Status status = verdict.status();
-      if (!status.isSuccess() && !status.isSkip()) {
+      if (objects(verdict)) {
         return verdict;
       }
     }

@@ -31,10 +31,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Plays a recording, and compares each decision of the recorded scheduler with the one that is made here. */
@@ -237,10 +237,8 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
       return then + " is not known here";
     }
     if (!recorded.fits()) {
-      return then + ": " + PendingReasons.rejections(explanation).stream()
-          .filter(rejection -> rejection.nodes().contains(then))
-          .map(rejection -> String.join(", ", rejection.reasons()) + " (" + rejection.plugin() + ")")
-          .collect(Collectors.joining(", "));
+      Explanation.Verdict objection = Objects.requireNonNull(PendingReasons.firstObjection(explanation, recorded));
+      return then + ": " + String.join(", ", objection.status().reasons()) + " (" + objection.plugin() + ")";
     }
     NodeExplanation chosen = find(explanation, now);
     if (chosen == null) {

@@ -90,7 +90,7 @@ public final class ReportTree {
         "message", pod.message(),
         "rejections",
         pod.rejections().stream()
-            .map(r -> map("plugin", r.plugin(), "code", r.code(), "reasons", r.reasons(), "nodes", r.nodes()))
+            .map(r -> map("plugin", r.plugin(), "code", r.code(), "reasons", r.reasons(), "nodeCount", r.nodeCount(), "nodes", r.nodes()))
             .toList());
   }
 

@@ -94,13 +94,18 @@ public final class TableReport {
   }
 
   private static void rejection(StringBuilder out, Rejection rejection) {
-    out.append("    ").append(names(rejection.nodes())).append(": ").append(ControlCharacters.escapeLine(String.join(", ", rejection.reasons())));
+    out.append("    ").append(names(rejection.nodes(), rejection.nodeCount())).append(": ");
+    out.append(ControlCharacters.escapeLine(String.join(", ", rejection.reasons())));
     out.append(rejection.plugin().isEmpty() ? "\n" : " (" + rejection.plugin() + ")\n");
   }
 
   public static String names(List<String> names) {
+    return names(names, names.size());
+  }
+
+  private static String names(List<String> names, int count) {
     String shown = ControlCharacters.escapeLine(String.join(", ", names.subList(0, Math.min(names.size(), MOST_NAMES))));
-    return names.size() <= MOST_NAMES ? shown : shown + " and " + (names.size() - MOST_NAMES) + " more";
+    return count <= MOST_NAMES ? shown : shown + " and " + (count - MOST_NAMES) + " more";
   }
 
   private void utilisation() {

@@ -78,7 +78,7 @@ public enum Wording {
   }
 
   private Rejection ofRejection(Rejection rejection) {
-    return new Rejection(rejection.plugin(), rejection.code(), of(rejection.reasons()), rejection.nodes());
+    return new Rejection(rejection.plugin(), rejection.code(), of(rejection.reasons()), rejection.nodes(), rejection.nodeCount());
   }
 
   public Map<String, String> ofValues(Map<String, String> reasons) {
