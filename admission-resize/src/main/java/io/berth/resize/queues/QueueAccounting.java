@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -659,6 +660,10 @@ public final class QueueAccounting {
 
   List<QueuePod> allPods() {
     return charges.values().stream().map(Charge::pod).toList();
+  }
+
+  void forEachPod(BiConsumer<QueuePod, PodJob> action) {
+    charges.values().forEach(charge -> action.accept(charge.pod(), charge.job()));
   }
 
   private void setPod(String key, @Nullable QueuePod pod) {

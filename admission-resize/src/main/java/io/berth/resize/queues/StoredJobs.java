@@ -2,8 +2,12 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.objects.internal.state.ShortUids;
 import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.objects.internal.state.StoredParts;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The jobs that the next leader may be unable to derive, as a part of the stored state: those of the pods that have lost the owner
@@ -40,7 +45,13 @@ final class StoredJobs {
   }
 
   /** A job with the UIDs of its pods. */
-  private record Stored(Values job, List<String> pods) {}
+  private record Stored(Values job, List<String> pods) {
+    Stored abbreviated() {
+      return new Stored(job, pods.stream().map(ShortUids::of).toList());
+    }
+  }
+
+  private record PodAtRisk(QueuePod pod, PodJob job) {}
 
   /** A pod, by its UID, that is in the core of its gang or was refused. */
   private record Decision(String pod, boolean inCore) {}
@@ -51,18 +62,23 @@ final class StoredJobs {
 
   /** Only a lost owner is stored at once. The pods of custom owners come and go too often, and {@link UnassignedPods} covers the latest. */
   void addTo(StoredParts state) {
-    state.add(PART, Stored.class, () -> save(false), entries -> restore(entries, false));
-    state.add(NON_PREEMPTING_PART, Stored.class, () -> save(true), entries -> restore(entries, true));
-    state.add(CORES_PART, Decision.class, this::saveCores, this::restoreCores);
+    state.add(partOfJobs(PART), () -> save(false), entries -> restore(entries, false));
+    state.add(partOfJobs(NON_PREEMPTING_PART), () -> save(true), entries -> restore(entries, true));
+    state.add(CORES_PART, Decision.class, Rank.ROOM, this::saveCores, this::restoreCores);
     accounting.kept.onNewEntry(state::changed);
     accounting.cores.onNewDecision(state::changed);
   }
 
+  private static StatePart<Stored> partOfJobs(String name) {
+    return StatePart.of(name, Stored.class, Rank.ROOM).abbreviatedBy(Stored::abbreviated);
+  }
+
   /** Parses a scheduler's state, and returns the change that gives its jobs to another accounting. */
-  static Consumer<QueueAccounting> in(ConfigMap state) {
-    List<Stored> entries = StateFormat.entriesIn(state, PART, Stored.class);
-    List<Stored> nonPreempting = StateFormat.entriesIn(state, NON_PREEMPTING_PART, Stored.class);
-    List<Decision> decisions = StateFormat.entriesIn(state, CORES_PART, Decision.class);
+  static Consumer<QueueAccounting> in(ConfigMap stored) {
+    StateFormat state = StateFormat.in(stored);
+    List<Stored> entries = state.entries(PART, Stored.class);
+    List<Stored> nonPreempting = state.entries(NON_PREEMPTING_PART, Stored.class);
+    List<Decision> decisions = state.entries(CORES_PART, Decision.class);
     return accounting -> {
       new StoredJobs(accounting).restore(entries, false);
       new StoredJobs(accounting).restore(nonPreempting, true);
@@ -80,17 +96,25 @@ final class StoredJobs {
     accounting.cores.restore(byUid);
   }
 
+  private Snapshot<Stored> save(boolean neverPreempts) {
+    List<PodAtRisk> pods = new ArrayList<>();
+    accounting.forEachPod((pod, job) -> {
+      if (job.classNeverPreempts() == neverPreempts && isAtRisk(pod, job)) {
+        pods.add(new PodAtRisk(pod, job));
+      }
+    });
+    return () -> byJob(pods);
+  }
+
   /** The kept jobs come last, so that they are the last to be left out. */
-  private List<Stored> save(boolean neverPreempts) {
+  private static List<Stored> byJob(List<PodAtRisk> pods) {
     Map<Values, List<String>> byJob = new LinkedHashMap<>();
-    accounting.allPods().stream().filter(pod -> isAtRisk(pod) && accounting.job(pod).classNeverPreempts() == neverPreempts)
-        .sorted(Comparator.comparing((QueuePod pod) -> accounting.job(pod).isKept()).thenComparing(QueuePod::key))
-        .forEachOrdered(pod -> byJob.computeIfAbsent(valuesOf(accounting.job(pod)), job -> new ArrayList<>()).add(pod.uid()));
+    pods.stream().sorted(Comparator.comparing((PodAtRisk each) -> each.job.isKept()).thenComparing(each -> each.pod.key()))
+        .forEachOrdered(each -> byJob.computeIfAbsent(valuesOf(each.job), _ -> new ArrayList<>()).add(each.pod.uid()));
     return byJob.entrySet().stream().map(entry -> new Stored(entry.getKey(), entry.getValue())).toList();
   }
 
-  private boolean isAtRisk(QueuePod pod) {
-    PodJob job = accounting.job(pod);
+  private boolean isAtRisk(QueuePod pod, PodJob job) {
     return job.isKept() || (pod.placed() && job.queueOwner() != null && !job.owners().owners().stream().allMatch(this::canBeReadAgain));
   }
 
@@ -107,8 +131,10 @@ final class StoredJobs {
       return;
     }
     Map<String, Values> byUid = new HashMap<>();
-    entries.forEach(entry -> entry.pods.forEach(uid -> byUid.put(uid, entry.job)));
-    for (QueuePod pod : accounting.allPods()) {
+    List<QueuePod> pods = accounting.allPods();
+    UnaryOperator<String> expanded = ShortUids.expanding(pods.stream().map(QueuePod::uid));
+    entries.forEach(entry -> entry.pods.forEach(uid -> byUid.put(expanded.apply(uid), entry.job)));
+    for (QueuePod pod : pods) {
       Values stored = byUid.get(pod.uid());
       if (stored != null) {
         accounting.setJob(pod.key(), accounting.job(pod).after(stored.asJob(neverPreempts), pod.placed()));

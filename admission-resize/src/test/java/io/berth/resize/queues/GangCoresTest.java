@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
@@ -312,7 +314,8 @@ final class GangCoresTest {
   }
 
   private static void follow(QueueAccounting accounting, Pod pod, boolean inCore) {
-    byte[] state = StateFormat.write(Map.of("gangCores", List.of(Map.of("pod", QueuePod.of(pod, RULE).uid(), "inCore", inCore))), _ -> {});
+    List<Object> decisions = List.of(Map.of("pod", QueuePod.of(pod, RULE).uid(), "inCore", inCore));
+    byte[] state = StateFormat.write(List.of(StatePart.of("gangCores", Object.class, Rank.ROOM).with(decisions)), _ -> {});
     OwnerWatches.jobsStoredIn(new ConfigMapBuilder().addToBinaryData(StateFormat.KEY, Base64.getEncoder().encodeToString(state)).build())
         .accept(accounting);
   }

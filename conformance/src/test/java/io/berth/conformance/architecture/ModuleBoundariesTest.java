@@ -63,7 +63,7 @@ final class ModuleBoundariesTest {
       entry("io.berth.objects.internal.gpus", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "scheduler-services", "whatif")),
       entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "scheduler-services", "simulator", "whatif")),
-      entry("io.berth.objects.internal.state", Set.of("resize-accounting", "scheduler", "scheduler-services")),
+      entry("io.berth.objects.internal.state", Set.of("plugin-queues", "resize-accounting", "scheduler", "scheduler-services")),
       entry("io.berth.objects.internal.volumes", Set.of(
           "fit-check", "plugin-opsche", "plugins-default", "scheduler-services", "simulator", "whatif")),
       entry("io.berth.objects.internal.watches", Set.of(

@@ -5,6 +5,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.metrics.Gauge;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
@@ -47,9 +48,9 @@ final class OrphanPods {
     gauge = handle.metrics().gauge("berth_orphan_pods", "Placed pods whose queue does not exist or has no root.", "queue_name");
     events = FindingReporter.withoutLog(handle, this::findings); // the queue's own finding is logged
     this.state = state;
-    state.add("lostQueues", Stored.class, this::saveLost,
+    state.add("lostQueues", Stored.class, Rank.ROOM, this::saveLost,
         entries -> entries.forEach(entry -> graceEnds.put(entry.queue, state.atMost(GRACE, entry.until))));
-    state.add("queues", String.class, () -> rooted.stream().sorted().toList(), this::restoreRooted);
+    state.add("queues", String.class, Rank.ROOM, () -> rooted.stream().sorted().toList(), this::restoreRooted);
   }
 
   private List<Stored> saveLost() {

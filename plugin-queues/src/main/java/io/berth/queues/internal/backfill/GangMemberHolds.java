@@ -6,6 +6,9 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
@@ -44,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,7 +119,7 @@ final class GangMemberHolds {
           lost(gang, pod);
         }
       });
-      storedState.add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+      storedState.add(StatePart.of("lostMembers", StoredLoss.class, Rank.ROOM), this::save, entries -> entries.forEach(this::restore));
     }
   }
 
@@ -201,9 +205,9 @@ final class GangMemberHolds {
     reviewLater();
   }
 
-  private List<StoredLoss> save() {
-    return losses.values().stream()
-        .map(loss -> StoredLoss.of(loss.gang.id(), loss.lost, loss.entry.devices(), loss.firstGone, loss.lastGone)).toList();
+  private Snapshot<StoredLoss> save() {
+    return Snapshot.deferring(losses.values().stream()
+        .map(loss -> StoredLoss.snapshot(loss.gang.id(), loss.lost, loss.entry.devices(), loss.firstGone, loss.lastGone)));
   }
 
   /** A standby may have seen the loss of further members. */
@@ -216,8 +220,9 @@ final class GangMemberHolds {
     Loss seen = losses.get(gang.id());
     Instant firstGone = storedState.atMost(LONGEST_TERMINATION, stored.firstGone());
     Instant lastGone = storedState.atMost(LONGEST_TERMINATION, stored.lastGone());
+    Set<String> known = lost.stream().map(PodInfo::uid).collect(Collectors.toSet());
     Stream<PodInfo> leftSince = gang.leaving().stream()
-        .filter(pod -> !pod.nodeName().isEmpty() && lost.stream().noneMatch(known -> known.uid().equals(pod.uid())))
+        .filter(pod -> !pod.nodeName().isEmpty() && !known.contains(pod.uid()))
         .filter(pod -> JobSetPods.isMember(pod) && JobSetPods.attemptOf(pod) == JobSetPods.attemptOf(lost.get(0)));
     long restarting = restartingIn(gang, Stream.concat(lost.stream(), leftSince).toList());
     hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone, olderEqualsOf(gang, lost), restarting));

@@ -11,6 +11,9 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.PluginNames;
@@ -117,7 +120,7 @@ final class LostJobHolds {
     jobs.addListener((uid, before, after) -> reviewIfLost(uid));
     pods = handle.usage(pod -> pod.terminating() ? null : controllerOf(pod), pod -> Resources.EMPTY);
     pods.addListener((before, after) -> reviewIfLost(requireNonNull(after == null ? before : after).key()));
-    storedState.add("lostJobs", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+    storedState.add(StatePart.of("lostJobs", StoredLoss.class, Rank.ROOM), this::save, entries -> entries.forEach(this::restore));
   }
 
   private static @Nullable String controllerOf(PodInfo pod) {
@@ -253,11 +256,10 @@ final class LostJobHolds {
   }
 
   /** The devices are stored by pod, and the first loss with its start. */
-  private List<StoredLoss> save() {
-    return byController.entrySet().stream()
-        .map(each -> StoredLoss.of(each.getKey(), each.getValue().lost, each.getValue().devices, each.getValue().began,
-            each.getValue().lastGone))
-        .toList();
+  private Snapshot<StoredLoss> save() {
+    return Snapshot.deferring(byController.entrySet().stream()
+        .map(each -> StoredLoss.snapshot(each.getKey(), each.getValue().lost, each.getValue().devices, each.getValue().began,
+            each.getValue().lastGone)));
   }
 
   private void restore(StoredLoss stored) {

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.queues.internal.accounting.GangOutlook;
 import io.berth.queues.internal.accounting.MemberPlaces;
 import io.berth.queues.internal.accounting.NodeNeeds;
@@ -122,7 +123,7 @@ final class NewNodes {
     });
     BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
     StoredState state = services.storedState;
-    state.add("newNodes", Stored.class, this::save, entries -> {
+    state.add("newNodes", Stored.class, Rank.ROOM, this::save, entries -> {
       entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until)));
       hasHoldChanged |= !entries.isEmpty(); // the state may be read after the first review
     });

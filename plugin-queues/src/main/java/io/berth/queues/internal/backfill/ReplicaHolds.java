@@ -9,6 +9,9 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.queues.internal.accounting.GrownPods;
 import io.berth.queues.internal.accounting.SchedulerQueues;
@@ -122,16 +125,16 @@ final class ReplicaHolds {
     systemPods = new SystemPodHolds(handle, services.held, memberHolds, period, this::reviewSoon);
     pods.addListener(this::charged);
     services.held.onChange(this::holdChanged);
-    services.storedState.add("givenUpNodes", GivenUpNode.class,
+    services.storedState.add("givenUpNodes", GivenUpNode.class, Rank.ROOM,
         () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod().uid())).toList(),
         givenUpNodes::addAll);
-    services.storedState.add("lostReplicas", StoredVacancy.class,
-        () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
+    services.storedState.add(StatePart.of("lostReplicas", StoredVacancy.class, Rank.ROOM),
+        () -> Snapshot.deferring(vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.snapshot(each, vacancies.isGone(each)))),
         entries -> entries.forEach(this::restore));
-    services.storedState.add("replicaHeirs", StoredHeir.class,
+    services.storedState.add("replicaHeirs", StoredHeir.class, Rank.ROOM,
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
     vacancies.grown().follow(services.storedState::changed);
-    services.storedState.add("grownPods", GrownPods.Stored.class, vacancies.grown()::save, vacancies.grown()::restore);
+    services.storedState.add("grownPods", GrownPods.Stored.class, Rank.ROOM, vacancies.grown()::save, vacancies.grown()::restore);
   }
 
   boolean holdsQuotaWithoutNode() {

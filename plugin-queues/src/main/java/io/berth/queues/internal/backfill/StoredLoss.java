@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,16 +34,28 @@ record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult
     }
   }
 
-  static StoredLoss of(String gang, List<PodInfo> pods, Map<String, List<AllocationResult>> devices, Instant firstGone, Instant lastGone) {
+  /** Copies the collections now, and leaves the costly copies of the pods to the supplier's thread. */
+  static Supplier<StoredLoss> snapshot(String gang, List<PodInfo> pods, Map<String, List<AllocationResult>> devices, Instant firstGone,
+      Instant lastGone) {
+    List<PodInfo> podsNow = List.copyOf(pods);
+    Map<String, List<AllocationResult>> devicesNow = new HashMap<>(devices);
+    return () -> of(gang, podsNow, devicesNow, firstGone, lastGone);
+  }
+
+  private static StoredLoss of(String gang, List<PodInfo> pods, Map<String, List<AllocationResult>> devices, Instant firstGone,
+      Instant lastGone) {
     Map<String, List<AllocationResult>> bare = new TreeMap<>(devices);
     bare.replaceAll((node, allocations) -> allocations.stream()
         .map(allocation -> allocation.edit().editOrNewDevices().withConfig(List.of()).endDevices().build()).toList());
     return new StoredLoss(gang, pods.stream().map(StoredLoss::trimmed).toList(), bare, firstGone, lastGone);
   }
 
-  /** Returns a copy without the parts that are large or may contain secrets, such as commands and environments. */
+  /**
+   * Returns a copy without the parts that are large or may contain secrets, such as commands and environments. It also lacks the
+   * addresses and IDs that differ between the members of a gang, and that no plugin reads.
+   */
   private static Pod trimmed(PodInfo pod) {
-    Pod copy = pod.pod().edit().editMetadata().withManagedFields(List.of()).endMetadata()
+    Pod copy = pod.pod().edit().editMetadata().withManagedFields(List.of()).withResourceVersion(null).endMetadata()
         .editSpec().withEphemeralContainers(List.of()).endSpec().build();
     Map<String, String> annotations = new HashMap<>(requireNonNullElse(copy.getMetadata().getAnnotations(), Map.of()));
     annotations.values().removeIf(value -> value.length() > MAX_ANNOTATION_LENGTH);
@@ -51,8 +64,12 @@ record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult
     copy.getSpec().setInitContainers(trimmed(copy.getSpec().getInitContainers()));
     PodStatus status = copy.getStatus();
     if (status != null) {
+      status.setPodIP(null);
+      status.setPodIPs(List.of());
+      status.setHostIP(null);
+      status.setHostIPs(List.of());
       Stream.of(status.getContainerStatuses(), status.getInitContainerStatuses(), status.getEphemeralContainerStatuses())
-          .filter(Objects::nonNull).flatMap(List::stream).forEach(StoredLoss::dropMessages);
+          .filter(Objects::nonNull).flatMap(List::stream).forEach(StoredLoss::trim);
     }
     return copy;
   }
@@ -63,8 +80,10 @@ record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult
   }
 
   /** The message of a terminated container can be the end of its log. */
-  private static void dropMessages(ContainerStatus status) {
+  private static void trim(ContainerStatus status) {
     status.setState(null);
     status.setLastState(null);
+    status.setContainerID(null);
+    status.setVolumeMounts(List.of());
   }
 }

@@ -11,6 +11,7 @@ import io.berth.services.internal.room.PodControllers;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A {@link Vacancy} in the stored state. Of a place that is partly filled, only the rest is stored once its old pod has gone.
@@ -20,16 +21,17 @@ import java.util.Map;
  */
 record StoredVacancy(StoredLoss loss, String position, String node, String queue, String podGroup, boolean preemptible, int priority,
     long milliCpus, long bytes, BigDecimal gpus) {
-  static StoredVacancy of(Vacancy vacancy, boolean isGone) {
+  static Supplier<StoredVacancy> snapshot(Vacancy vacancy, boolean isGone) {
     String node = vacancy.pod().nodeName();
     Membership member = vacancy.membership;
     QueueAmounts charge = isGone ? vacancy.room() : vacancy.charge;
     PodInfo pod = isGone ? vacancy.standIn() : vacancy.pod();
-    StoredLoss loss =
-        StoredLoss.of(vacancy.replica.service(), List.of(pod), Map.of(node, vacancy.devices()), vacancy.creatable(), vacancy.due());
-    return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
-        vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
-        charge.get(QueueResource.GPU));
+    Supplier<StoredLoss> loss =
+        StoredLoss.snapshot(vacancy.replica.service(), List.of(pod), Map.of(node, vacancy.devices()), vacancy.creatable(), vacancy.due());
+    String position = vacancy.replica.position();
+    int priority = vacancy.priority;
+    return () -> new StoredVacancy(loss.get(), position, node, member.queue(), member.podGroup(), member.preemptible(), priority,
+        charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(), charge.get(QueueResource.GPU));
   }
 
   Vacancy restore(Handle handle) {

@@ -4,6 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.state.ShortUids;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.resize.kai.KaiPodGroup;
@@ -12,6 +16,7 @@ import io.berth.services.internal.room.LeavingPods;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +29,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +84,21 @@ public final class ReplacedPods {
 
   /** A past in the stored state, with the UID of the pod that has inherited it, or the empty string. */
   record StoredPast(String heir, Past past) {
+    static final StatePart<StoredPast> PART =
+        StatePart.of("evictions", StoredPast.class, Rank.HISTORY).abbreviatedBy(entry -> entry.withUids(ShortUids::of).inWholeSeconds());
+
+    StoredPast withUids(UnaryOperator<String> change) {
+      return new StoredPast(change.apply(heir),
+          new Past(past.workload, change.apply(past.victim), past.evicted, past.since, past.reclaims));
+    }
+
+    private StoredPast inWholeSeconds() {
+      Reclaimed reclaims =
+          past.reclaims.times == 0 ? past.reclaims
+              : new Reclaimed(past.reclaims.times, past.reclaims.first.truncatedTo(ChronoUnit.SECONDS));
+      return new StoredPast(heir, new Past(past.workload, past.victim, past.evicted.truncatedTo(ChronoUnit.SECONDS), past.since, reclaims));
+    }
+
     /** Returns whether times can be added to the age without an overflow. */
     boolean isPlausibleAt(Instant now) {
       return !past.since.isBefore(Instant.EPOCH) && past.since.isBefore(now.plus(HEIR_AWAITED));
@@ -84,7 +106,14 @@ public final class ReplacedPods {
   }
 
   /** The protections in the stored state. They hold while the demand has this hash. */
-  record StoredProtections(int demand, List<String> losers, List<String> pods, List<String> winners) {}
+  record StoredProtections(int demand, List<String> losers, List<String> pods, List<String> winners) {
+    static final StatePart<StoredProtections> PART =
+        StatePart.of("protections", StoredProtections.class, Rank.HISTORY).abbreviatedBy(entry -> entry.withUids(ShortUids::of));
+
+    StoredProtections withUids(UnaryOperator<String> change) {
+      return new StoredProtections(demand, losers, pods.stream().map(change).toList(), winners.stream().map(change).toList());
+    }
+  }
 
   /** The number of reclaims among those evictions, and the time of the first. */
   record Reclaimed(int times, Instant first) {
@@ -244,7 +273,10 @@ public final class ReplacedPods {
    * @param pods the pods that are not terminating
    * @param victims the pods that are terminating after an eviction, or the loss of their node
    */
-  void restorePasts(List<StoredPast> stored, List<PodInfo> pods, List<PodInfo> victims, Instant now) {
+  void restorePasts(List<StoredPast> entries, List<PodInfo> pods, List<PodInfo> victims, Instant now) {
+    UnaryOperator<String> expanded = ShortUids.expanding(Stream.concat(Stream.concat(pods.stream(), victims.stream()).map(PodInfo::uid),
+        savePasts(now).stream().map(own -> own.past.victim)));
+    List<StoredPast> stored = entries.stream().map(entry -> entry.withUids(expanded)).toList();
     Set<String> counted = stored.stream().map(entry -> entry.past.victim).collect(Collectors.toCollection(HashSet::new));
     List<StoredPast> own = ownPastsBeside(counted, victims, now);
     missing.clear();
@@ -311,13 +343,19 @@ public final class ReplacedPods {
     return awaited != null && created.plus(CLOCK_TOLERANCE).isAfter(awaited.element().evicted);
   }
 
-  List<StoredProtections> saveProtections(IntSupplier demand) {
-    return losers.isEmpty()
-        ? List.of()
-        : List.of(new StoredProtections(demand.getAsInt(), sorted(losers), sorted(protectedUids), sorted(winners)));
+  /** The outer supplier is called now, if there are protections. The inner one computes the hash of the demand. */
+  Snapshot<StoredProtections> saveProtections(Supplier<IntSupplier> demand) {
+    if (losers.isEmpty()) {
+      return List::of;
+    }
+    IntSupplier hash = demand.get();
+    List<String> losersNow = List.copyOf(losers);
+    List<String> podsNow = List.copyOf(protectedUids);
+    List<String> winnersNow = List.copyOf(winners);
+    return () -> List.of(new StoredProtections(hash.getAsInt(), sorted(losersNow), sorted(podsNow), sorted(winnersNow)));
   }
 
-  private static List<String> sorted(Set<String> names) {
+  private static List<String> sorted(List<String> names) {
     return names.stream().sorted().toList();
   }
 

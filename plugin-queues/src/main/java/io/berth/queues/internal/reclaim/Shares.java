@@ -2,6 +2,7 @@ package io.berth.queues.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.queues.internal.accounting.JobRoomInQueues;
 import io.berth.queues.internal.accounting.PlannedUsage;
 import io.berth.queues.internal.accounting.SchedulerQueues;
@@ -106,11 +107,10 @@ public final class Shares {
   }
 
   /** Returns the past usage of all pools, oldest first. */
-  List<UsageHistory.Stored> saveUsage(Instant now) {
-    List<UsageHistory.Stored> steps = new ArrayList<>();
-    pools.forEach((name, pool) -> pool.history().ifPresent(history -> steps.addAll(history.save(name, now))));
-    steps.sort(Comparator.comparing(UsageHistory.Stored::start));
-    return steps;
+  Snapshot<UsageHistory.Stored> saveUsage(Instant now) {
+    List<Snapshot<UsageHistory.Stored>> byPool = new ArrayList<>();
+    pools.forEach((name, pool) -> pool.history().ifPresent(history -> byPool.add(history.save(name, now))));
+    return () -> byPool.stream().flatMap(pool -> pool.entries().stream()).sorted(Comparator.comparing(UsageHistory.Stored::start)).toList();
   }
 
   /** Returns the present allocation of each pool that has a past usage. */

@@ -2,6 +2,8 @@ package io.berth.queues.internal.reclaim;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.state.ShortUids;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
@@ -13,6 +15,9 @@ import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.state.StoredState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The parts of the {@link StoredState} that fair share has: the {@link UsageHistory} and the {@link ReplacedPods}. */
@@ -34,10 +39,10 @@ final class StoredFairShare {
   void addTo(StoredState state) {
     state.add("allocations", UsageHistory.Stored.class, () -> shared.shares.saveAllocations(handle.timers().now()),
         entries -> lastAllocations = entries);
-    state.add("usage", UsageHistory.Stored.class, () -> shared.shares.saveUsage(handle.timers().now()), this::restoreUsage);
-    state.add("evictions", ReplacedPods.StoredPast.class, () -> shared.replaced.savePasts(handle.timers().now()), this::restorePasts);
-    state.add("protections", ReplacedPods.StoredProtections.class, () -> shared.replaced.saveProtections(this::hashOfDemand),
-        entries -> entries.forEach(entry -> shared.replaced.restoreProtections(entry, hashOfDemand())));
+    state.add(UsageHistory.PART, () -> shared.shares.saveUsage(handle.timers().now()), this::restoreUsage);
+    state.add(ReplacedPods.StoredPast.PART, () -> Snapshot.of(shared.replaced.savePasts(handle.timers().now())), this::restorePasts);
+    state.add(ReplacedPods.StoredProtections.PART, () -> shared.replaced.saveProtections(this::hashOfDemand),
+        entries -> entries.forEach(this::restoreProtections));
   }
 
   private void restoreUsage(List<UsageHistory.Stored> steps) {
@@ -59,22 +64,31 @@ final class StoredFairShare {
     handle.activator().activate(heirs); // a plugin that blocks a pod reads its age in PreEnqueue
   }
 
-  /** Returns a hash of the queues, the pools and the pods that is the same in each process. It shows a change between two leaders. */
-  private int hashOfDemand() {
+  private void restoreProtections(ReplacedPods.StoredProtections stored) {
+    UnaryOperator<String> expanded = ShortUids.expanding(shared.stayingPods().stream().map(PodInfo::uid));
+    shared.replaced.restoreProtections(stored.withUids(expanded), hashOfDemand().getAsInt());
+  }
+
+  /**
+   * Returns a hash of the queues, the pools and the pods that is the same in each process. It shows a change between two leaders. They are
+   * read now, and any thread may compute the hash.
+   */
+  private IntSupplier hashOfDemand() {
     Stream<String> queues =
         handle.lister(KaiQueue.KIND).list().stream().map(queue -> queue.getMetadata().getGeneration() + queue.getMetadata().getUid());
     Stream<String> pools = shared.total.byPool().entrySet().stream().map(pool -> pool.getKey() + numbers(pool.getValue()));
-    Stream<String> pods = shared.stayingPods().stream().map(this::demandOf);
-    return Stream.of(queues, pools, pods).flatMapToInt(texts -> texts.mapToInt(String::hashCode)).sum();
+    int ofQueuesAndPools = Stream.concat(queues, pools).mapToInt(String::hashCode).sum();
+    Snapshot<String> pods = Snapshot.deferring(shared.stayingPods().stream().map(this::demandOf));
+    return () -> ofQueuesAndPools + pods.entries().stream().mapToInt(String::hashCode).sum();
   }
 
-  private String demandOf(PodInfo pod) {
+  private Supplier<String> demandOf(PodInfo pod) {
     QueuePod counted = shared.queues.counted(pod);
     if (counted == null) {
-      return pod.uid();
+      return pod::uid;
     }
     Membership member = shared.queues.job(pod).membership();
-    return member.queue() + member.preemptible() + numbers(counted.requests()) + pod.schedulingGates() + pod.uid();
+    return () -> member.queue() + member.preemptible() + numbers(counted.requests()) + pod.schedulingGates() + pod.uid();
   }
 
   private static List<Double> numbers(QueueAmounts amounts) {

@@ -1,5 +1,8 @@
 package io.berth.queues.internal.reclaim;
 
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.state.StoredState;
@@ -9,11 +12,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class UsageHistory {
   private static final int STEPS = 60;
   private static final MathContext STORED_DIGITS = new MathContext(4);
+
+  /** Old usage first loses its detail, and then its oldest steps. */
+  static final StatePart<Stored> PART = StatePart.of("usage", Stored.class, Rank.USAGE)
+      .approximatedBy(List.of(steps -> averaged(steps, 6), steps -> averaged(steps, 20), steps -> averaged(steps, STEPS)));
 
   private final long stepMillis;
   private final Runnable onNewAllocation;
@@ -122,22 +133,62 @@ final class UsageHistory {
   }
 
   /** Returns the steps until now, oldest first. It changes nothing, so storing them has no effect on the shares. */
-  List<Stored> save(String pool, Instant now) {
+  Snapshot<Stored> save(String pool, Instant now) {
+    UsageHistory frozen = copy();
+    return () -> frozen.copy().advanceAndSave(pool, now);
+  }
+
+  /** The steps of the window no longer change, and are shared. */
+  private UsageHistory copy() {
     var copy = new UsageHistory(Duration.ofMillis(stepMillis * STEPS), Instant.ofEpochMilli(recordedUntil), () -> {});
     copy.window.addAll(window);
-    copy.current.add(current.used, current.capacity, 1);
-    copy.allocated = allocated;
+    copy.current.used.putAll(current.used);
+    copy.current.capacity = current.capacity;
+    copy.allocated = new HashMap<>(allocated);
     copy.total = total;
-    copy.record(now, allocated, total);
-    copy.window.add(copy.current);
+    return copy;
+  }
+
+  private List<Stored> advanceAndSave(String pool, Instant now) {
+    record(now, allocated, total);
+    window.add(current);
 
     List<Stored> steps = new ArrayList<>();
-    long start = copy.stepEnd() - copy.window.size() * stepMillis;
-    for (Step step : copy.window) {
+    long start = stepEnd() - window.size() * stepMillis;
+    for (Step step : window) {
       steps.add(stored(pool, Instant.ofEpochMilli(start), step.capacity, step.used));
       start += stepMillis;
     }
     return steps;
+  }
+
+  /**
+   * Replaces each run of so many steps of a pool with its average, which compresses better. The sums over the window stay, so a new leader
+   * starts with the same fractions. The last step of each pool is incomplete, and is left as it is.
+   */
+  private static List<Stored> averaged(List<Stored> steps, int length) {
+    List<Stored> result = new ArrayList<>();
+    for (List<Stored> ofPool : steps.stream().collect(Collectors.groupingBy(Stored::pool, TreeMap::new, Collectors.toList())).values()) {
+      ofPool.subList(0, ofPool.size() - 1).stream().gather(Gatherers.windowFixed(length)).forEach(run -> result.addAll(levelled(run)));
+      result.add(ofPool.getLast());
+    }
+    result.sort(Comparator.comparing(Stored::start));
+    return result;
+  }
+
+  private static List<Stored> levelled(List<Stored> run) {
+    Map<String, List<List<Double>>> byQueue = new HashMap<>();
+    run.forEach(step -> step.used.forEach((queue, amounts) -> byQueue.computeIfAbsent(queue, _ -> new ArrayList<>()).add(amounts)));
+    Map<String, List<Double>> used = new HashMap<>();
+    byQueue.forEach((queue, amounts) -> used.put(queue, average(amounts, run.size())));
+    List<Double> capacity = average(run.stream().map(Stored::capacity).toList(), run.size());
+    return run.stream().map(step -> new Stored(step.pool, step.start, capacity, used)).toList();
+  }
+
+  private static List<Double> average(List<List<Double>> amounts, int steps) {
+    return IntStream.range(0, QueueResource.values().length)
+        .mapToObj(resource -> BigDecimal.valueOf(amounts.stream().mapToDouble(each -> each.get(resource) / steps).sum()))
+        .map(average -> average.round(STORED_DIGITS).doubleValue()).toList();
   }
 
   /** Returns the allocation that holds from now on, as a step of one millisecond. */

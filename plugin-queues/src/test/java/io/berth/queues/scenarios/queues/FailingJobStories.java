@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
@@ -149,7 +151,7 @@ final class FailingJobStories {
     return stage -> {
       stage.crashScheduler();
       var _ = new ConfigMapStorage(stage.cluster(), "kube-system", "berth-state")
-          .write(StateFormat.write(Map.of(part, List.of(entry.apply(stage))), _ -> {}));
+          .write(StateFormat.write(List.of(StatePart.of(part, Object.class, Rank.HISTORY).with(List.of(entry.apply(stage)))), _ -> {}));
       stage.startScheduler();
     };
   }

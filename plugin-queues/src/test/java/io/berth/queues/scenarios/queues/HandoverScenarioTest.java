@@ -17,6 +17,8 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchFailure.Reason;
+import io.berth.objects.internal.ModelJson;
+import io.berth.objects.internal.state.ShortUids;
 import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
@@ -38,11 +40,14 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +66,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Schedulers that follow each other with their state in a ConfigMap. The tests play the controllers and kubelets. */
 final class HandoverScenarioTest {
@@ -70,6 +78,8 @@ final class HandoverScenarioTest {
   private boolean dropsWrites;
   private boolean delaysWrites;
   private boolean failsReads;
+  /** Whether a new leader finds the form of a large state. */
+  private boolean isLarge;
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
       .kind(CONFIG_MAPS).writeInterceptor(request -> {
         boolean isState = request.name().equals("state") && request.verb() != Verb.GET;
@@ -121,8 +131,46 @@ final class HandoverScenarioTest {
     if (schedulers.isEmpty()) {
       standBy();
     }
+    if (isLarge && !cluster.list(CONFIG_MAPS).isEmpty()) {
+      rewriteAsLargeState();
+    }
     schedulers.get(0).start();
     time.advance(Duration.ofSeconds(5));
+  }
+
+  private void rewriteAsLargeState() {
+    ConfigMap stored = cluster.list(CONFIG_MAPS).getFirst();
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(bytes)) {
+      ObjectNode state = (ObjectNode) ModelJson.shared().readTree(storedText());
+      ObjectNode parts = state.withObjectProperty("parts");
+      for (String name : List.of("jobs", "evictions", "protections")) {
+        if (parts.remove(name) instanceof ArrayNode entries) {
+          String text = entries.toString();
+          for (Pod pod : cluster.list(ResourceKind.PODS)) {
+            text = text.replace(pod.getMetadata().getUid(), ShortUids.of(pod.getMetadata().getUid()));
+          }
+          parts.putObject(name + ".columns").put("count", entries.size()).set("values", ModelJson.shared().readTree(text));
+        }
+      }
+      out.write(ModelJson.shared().writeValueAsBytes(state));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    cluster.update(stored.edit().addToBinaryData("state.json.gz", Base64.getEncoder().encodeToString(bytes.toByteArray())).build());
+  }
+
+  @Tag("slow")
+  @Test
+  void aLargeStateKeepsTheAgeAndTheReclaimsOfAJob() {
+    isLarge = true;
+    aReclaimedJobKeepsItsPlaceAndEightMinutesOfProtection(Moment.AFTER_THE_REPLACEMENT, true, -1);
+  }
+
+  @Test
+  void aLargeStateKeepsTheProtectionOfAReplacement() {
+    isLarge = true;
+    aReplacementIsNotReclaimedUnlessTheDemandChangesBetweenTheLeaders("nothing");
   }
 
   private void stop() {
@@ -159,7 +207,8 @@ final class HandoverScenarioTest {
   }
 
   private static PodFixture ofJob(String name) {
-    return in("guest", name, 2).restartPolicy("Never").ownerReference("batch/v1", "Job", name.replaceFirst("-.*", ""));
+    return in("guest", name, 2).uid("uid-of-" + name).restartPolicy("Never")
+        .ownerReference("batch/v1", "Job", name.replaceFirst("-.*", ""));
   }
 
   @Test
@@ -322,12 +371,14 @@ final class HandoverScenarioTest {
         .withNamespace("default").withName("set").withUid("set").addToLabels("kai.scheduler/queue", "guest").endMetadata().build());
     cluster.create(queue("other", "", 0).withLimit("gpu", 1));
     begin(1);
-    add(pod("set").request(GPU, "1").ownerReference("jobset.x-k8s.io/v1alpha2", "JobSet", "set"));
+    add(pod("set").uid("uid-of-pod").request(GPU, "1").ownerReference("jobset.x-k8s.io/v1alpha2", "JobSet", "set"));
     add(in("guest", "next", 1));
   }
 
-  @Test
-  void aReleasedPodStaysInItsQueue() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReleasedPodStaysInItsQueue(boolean largeState) {
+    isLarge = largeState;
     beginWithJobSet();
     cluster.update(cluster.pod("set").edit().editMetadata().withOwnerReferences().endMetadata().build());
     time.advance(SETTLE);

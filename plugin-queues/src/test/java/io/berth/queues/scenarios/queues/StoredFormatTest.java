@@ -4,7 +4,9 @@ import static io.berth.queues.scenarios.queues.SharedCluster.GPU;
 import static io.berth.queues.scenarios.queues.SharedCluster.queue;
 import static io.berth.testkit.Fixtures.node;
 import static java.time.Duration.ofMinutes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
@@ -49,6 +51,19 @@ final class StoredFormatTest {
     beginWithState(stateOfVersionOne());
 
     assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
+  }
+
+  /** The release has written these bytes for 20 nodes, after a reclaim and the loss of 15 members. The queue t0 had 32 of 160 GPUs. */
+  @Tag("slow")
+  @Test
+  void theBytesOfTheReleaseStayReadable() throws IOException {
+    cluster.create(queue("t0", "", 0));
+    time.advance(ofMinutes(11));
+    try (var in = requireNonNull(StoredFormatTest.class.getResourceAsStream("state-of-the-release.json.gz"))) {
+      beginWithState(in.readAllBytes());
+    }
+
+    assertThat(metrics.value("queue_gpu_usage", "t0")).isCloseTo(0.2, within(0.001));
   }
 
   /** A part with an unknown name would be ignored, and its invalid entry too. */
@@ -108,7 +123,11 @@ final class StoredFormatTest {
     try (var out = new GZIPOutputStream(bytes)) {
       out.write(json.getBytes(StandardCharsets.UTF_8));
     }
-    new ConfigMapStorage(cluster, "default", "state").write(bytes.toByteArray());
+    beginWithState(bytes.toByteArray());
+  }
+
+  private void beginWithState(byte[] bytes) {
+    new ConfigMapStorage(cluster, "default", "state").write(bytes);
     cluster.createAll(List.of(node("n").cpu("8").resource(GPU, "2").obj(), queue("owner", "", 2), queue("guest", "", 0)));
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, FairShareSettings.withoutMinRuntimes(Map.of("usageWindow", "10h")))

@@ -209,13 +209,13 @@ final class StoredStateTest {
   @Tag("slow")
   @Test
   void aStateThatIsTooLargeKeepsItsLaterEntries() {
-    List<Entry> many = new Random(1).longs(70_000).mapToObj(number -> new Entry(Long.toHexString(number), List.of())).toList();
+    List<Entry> many = new Random(1).longs(120_000).mapToObj(number -> new Entry(Long.toHexString(number), List.of())).toList();
     store(many);
     start();
 
     assertThat(storage.content.length).isLessThanOrEqualTo(StateFormat.MAX_BYTES);
-    assertThat(entries).isEqualTo(many.subList(35_000, 70_000));
-    assertThat(warnings).singleElement().asString().contains("512 KiB");
+    assertThat(entries).isEqualTo(many.subList(many.size() - entries.size(), many.size())).hasSizeBetween(90_000, 119_000);
+    assertThat(warnings).singleElement().asString().contains("1000 KiB");
   }
 
   @Test

@@ -5,18 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.objects.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Base64;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -25,7 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A stored format: {@code {"version": 1, "parts": {NAME: [ENTRY, ...]}}} in gzip, whose checksum shows damage. An entry has the components
- * of its record, and none is null. Unknown parts and fields are ignored; any other change needs a new version.
+ * of its record, and none is null. Unknown parts and fields are ignored; a part that changes otherwise gets a new name.
+ *
+ * <p>A large state has a part as {@code "NAME.columns"} instead, with abbreviated entries in {@link Columns}. Every write replaces all
+ * parts, also that of a version which ignores this name. So a state never has both forms, and no outdated form outlives a rollback.
  *
  * <p>Jackson is optional in this module, so only a scheduler that stores its state loads this class.
  */
@@ -33,11 +30,13 @@ public final class StateFormat {
   /** The key of the state in its ConfigMap. */
   public static final String KEY = "state.json.gz";
 
-  /** Half of what a ConfigMap can hold. */
-  public static final int MAX_BYTES = 512 * 1024;
-  private static final int MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
-  private static final int VERSION = 1;
-  private static final JsonMapper JSON = ModelJson.builder()
+  /** A ConfigMap can hold 1,024 KiB. */
+  public static final int MAX_BYTES = 1000 * 1024;
+  /** Older versions discard a whole state that unpacks to more. */
+  static final int MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
+  static final int VERSION = 1;
+  static final String IN_COLUMNS = ".columns";
+  static final JsonMapper JSON = ModelJson.builder()
       .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES, DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
       .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
@@ -47,37 +46,15 @@ public final class StateFormat {
     this.parts = parts;
   }
 
-  /** Returns the bytes of these parts. While they are too many, the largest part loses its first half, and the callback gets its name. */
-  public static byte[] write(Map<String, List<?>> parts, Consumer<String> onShortened) {
-    Map<String, List<?>> kept = new TreeMap<>(parts);
-    kept.values().removeIf(List::isEmpty);
-    while (true) {
-      byte[] json = JSON.writeValueAsBytes(Map.of("version", VERSION, "parts", kept));
-      byte[] packed = pack(json);
-      if (packed.length <= MAX_BYTES && json.length <= MAX_UNPACKED_BYTES) {
-        return packed;
-      }
-      var largest = Collections.max(kept.entrySet(), Comparator.comparingInt(part -> JSON.writeValueAsBytes(part.getValue()).length));
-      List<?> entries = largest.getValue();
-      largest.setValue(entries.subList((entries.size() + 1) / 2, entries.size()));
-      onShortened.accept(largest.getKey());
-    }
+  /** Returns the bytes of these parts, as {@link StatePacker} describes. The callback gets the name of each part that loses entries. */
+  public static byte[] write(List<StatePart.Content<?>> parts, Consumer<String> onShortened) {
+    return StatePacker.pack(parts, onShortened);
   }
 
-  private static byte[] pack(byte[] json) {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new GZIPOutputStream(bytes)) {
-      out.write(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
-  }
-
-  /** Returns one part of a state for a program that only reads it, or throws IllegalArgumentException with the reason. */
-  public static <T> List<T> entriesIn(ConfigMap stored, String part, Class<T> type) {
+  /** Parses a state for a program that only reads it, or throws IllegalArgumentException with the reason. */
+  public static StateFormat in(ConfigMap stored) {
     byte[] bytes = bytesIn(stored);
-    return bytes.length == 0 ? List.of() : read(bytes).entries(part, type);
+    return bytes.length == 0 ? new StateFormat(JSON.createObjectNode()) : read(bytes);
   }
 
   /** Returns the stored bytes, which are empty if there is no state. */
@@ -114,12 +91,13 @@ public final class StateFormat {
   /** Returns the entries of a part, or throws IllegalArgumentException with the reason. */
   public <T> List<T> entries(String part, Class<T> type) {
     String invalid = "it is damaged: the part " + part + " has an invalid entry";
-    if (hasNullElement(parts.path(part))) {
-      throw new IllegalArgumentException(invalid);
-    }
     try {
-      return parts.hasNonNull(part) ? JSON.readerForListOf(type).readValue(parts.get(part)) : List.of();
-    } catch (JacksonException e) {
+      JsonNode entries = parts.has(part + IN_COLUMNS) ? Columns.toArray(parts.get(part + IN_COLUMNS)) : parts.path(part);
+      if (hasNullElement(entries)) {
+        throw new IllegalArgumentException("an array contains null");
+      }
+      return entries.isMissingNode() || entries.isNull() ? List.of() : JSON.readerForListOf(type).readValue(entries);
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new IllegalArgumentException(invalid, e);
     }
   }

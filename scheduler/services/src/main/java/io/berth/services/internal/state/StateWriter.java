@@ -6,6 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.state.StoredState.Problem;
 import java.time.Duration;
@@ -14,17 +16,17 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the storage up to date with a leader's {@link StoredState}. Owned by the scheduler's thread.
  *
- * <p>It collects all parts after a change, and otherwise every five minutes. A worker serialises them, and they are written unless the
- * storage has them already. The next write follows a second later at the earliest, and up to five seconds later for a large state.
+ * <p>It takes a snapshot of all parts after a change, and otherwise every five minutes. A worker serialises it, and it is written unless
+ * the storage has it already. The next write follows a second later at the earliest, and up to five seconds later for a large state.
  *
  * <p>The scheduler has no right to watch the storage. So the writer reads it every ten seconds, and writes again if it has been emptied or
  * deleted. The last write, at the stop, is always sent.
@@ -54,9 +56,9 @@ final class StateWriter {
   /** The bytes of a state, and the names of the parts that were shortened for it. */
   @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   private record Packed(byte[] bytes, Set<String> shortened) {
-    static Packed of(Map<String, List<?>> entries) {
+    static Packed of(Snapshot<StatePart.Content<?>> parts) {
       Set<String> shortened = new LinkedHashSet<>();
-      return new Packed(StateFormat.write(entries, shortened::add), shortened);
+      return new Packed(StateFormat.write(parts.entries(), shortened::add), shortened);
     }
   }
 
@@ -83,11 +85,19 @@ final class StateWriter {
       return;
     }
     nextWrite.ringBy(start.plus(StoredState.WRITE_PERIOD));
-    Map<String, List<?>> entries = state.entries();
+    Snapshot<StatePart.Content<?>> parts = state.snapshot();
     Duration work = Duration.between(start, now());
     writing = true;
-    CompletableFuture<Packed> packing = handle.blocking(() -> Packed.of(entries)).toCompletableFuture();
-    var noWorker = new Alarm(handle, () -> packing.complete(Packed.of(entries))); // a plugin's hanging calls must not stop the state
+    var hasWorker = new AtomicBoolean();
+    CompletableFuture<Packed> packing = handle.blocking(() -> {
+      hasWorker.set(true);
+      return Packed.of(parts);
+    }).toCompletableFuture();
+    var noWorker = new Alarm(handle, () -> {
+      if (!hasWorker.get()) { // a plugin's hanging calls must not stop the state, but a slow worker must not stop the cycles either
+        var _ = packing.completeAsync(() -> Packed.of(parts), Runnable::run);
+      }
+    });
     noWorker.ringBy(start.plus(LONGEST_PAUSE));
     var _ = packing.whenComplete((packed, failure) -> {
       noWorker.cancel();
@@ -170,7 +180,7 @@ final class StateWriter {
     nextWrite.cancel();
     nextCheck.cancel();
     PluginExceptions.run("", "the last write of the stored state", () -> {
-      lastWrite = send(Packed.of(state.entries())).thenAccept(outcome -> {
+      lastWrite = send(Packed.of(state.snapshot())).thenAccept(outcome -> {
         if (!outcome.isDone()) { // the scheduler's thread runs no further task
           state.warn(Problem.STOP, "lacks the latest changes: " + outcome.describe());
         }

@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.metrics.Gauge;
 import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StatePart;
 import io.berth.objects.internal.state.StoredParts;
 import io.berth.services.internal.base.Alarm;
 import java.time.Duration;
@@ -13,9 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,9 +63,14 @@ public final class StoredState implements StoredParts {
 
   enum Problem { ACCESS, CONTENT, EMPTIED, SIZE, STOP }
 
-  private record Part<T>(String name, Class<T> type, Supplier<List<T>> save, Consumer<List<T>> restore) {
+  private record Part<T>(StatePart<T> format, Supplier<Snapshot<T>> save, Consumer<List<T>> restore) {
+    Supplier<StatePart.Content<?>> snapshot() {
+      Snapshot<T> snapshot = save.get();
+      return () -> format.with(snapshot.entries());
+    }
+
     Runnable parse(StateFormat state) {
-      List<T> entries = state.entries(name, type);
+      List<T> entries = state.entries(format.name(), format.type());
       return () -> restore.accept(entries);
     }
   }
@@ -91,8 +95,8 @@ public final class StoredState implements StoredParts {
   }
 
   @Override
-  public <T> void add(String name, Class<T> type, Supplier<List<T>> save, Consumer<List<T>> restore) {
-    parts.add(new Part<>(name, type, save, restore));
+  public <T> void add(StatePart<T> part, Supplier<Snapshot<T>> save, Consumer<List<T>> restore) {
+    parts.add(new Part<>(part, save, restore));
   }
 
   /** Returns whether there is a storage, and a plugin that needs it. Any thread, once the scheduler is built. */
@@ -196,11 +200,9 @@ public final class StoredState implements StoredParts {
     changed();
   }
 
-  /** Returns the entries of all parts, for any thread. */
-  Map<String, List<?>> entries() {
-    Map<String, List<?>> entries = new HashMap<>();
-    parts.forEach(part -> entries.put(part.name, List.copyOf(part.save.get())));
-    return entries;
+  /** Returns a snapshot of all parts, for any thread. */
+  Snapshot<StatePart.Content<?>> snapshot() {
+    return Snapshot.deferring(parts.stream().map(Part::snapshot));
   }
 
   /** Returns a stored time, or at the latest so long from now. The clock of the last leader may have been ahead. */
