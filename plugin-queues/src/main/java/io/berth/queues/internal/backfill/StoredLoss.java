@@ -3,6 +3,10 @@ package io.berth.queues.internal.backfill;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.SetMaps;
+import io.berth.objects.internal.state.StatePart;
+import io.berth.objects.internal.state.StatePart.Rank;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -10,28 +14,70 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lost pods of a gang, a service or a job in the stored state. No object shows the node and the size of a pod that was deleted.
  *
- * @param devices by node
+ * @param devices by node, or for a job by the UID of the pod
  */
 record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult>> devices, Instant firstGone, Instant lastGone) {
   /** Longer annotations are documents, such as the last applied configuration. */
   private static final int MAX_ANNOTATION_LENGTH = 256;
+  /** An annotation with more values in one loss is about single pods, as the addresses and IDs that network plugins note. */
+  private static final int MAX_VALUES_OF_ANNOTATION = 100;
 
   StoredLoss {
     if (pods.isEmpty() || !pods.stream().allMatch(pod -> pod.getMetadata() != null && pod.getSpec() != null)) {
       throw new IllegalArgumentException("a loss needs complete pods");
     }
+  }
+
+  static StatePart<StoredLoss> part(String name) {
+    return StatePart.of(name, StoredLoss.class, Rank.ROOM).abbreviatedBy(StoredLoss::withoutAnnotationsOfSinglePods)
+        .cutBy(StoredLoss::withoutFirstPods);
+  }
+
+  private StoredLoss withoutAnnotationsOfSinglePods() {
+    Map<String, Set<String>> values = new HashMap<>();
+    pods.forEach(pod -> pod.getMetadata().getAnnotations().forEach((key, value) -> SetMaps.add(values, key, value)));
+    values.entrySet().removeIf(each -> each.getValue().size() <= MAX_VALUES_OF_ANNOTATION || AnnotationKeys.isRead(each.getKey()));
+    if (values.isEmpty()) {
+      return this;
+    }
+    List<Pod> copies = pods.stream().map(pod -> pod.edit().build()).toList();
+    copies.forEach(copy -> copy.getMetadata().getAnnotations().keySet().removeAll(values.keySet()));
+    return withPods(copies);
+  }
+
+  /** Cuts pods instead of entries, so that a gang which is too large for the state keeps most of its nodes. */
+  private static List<StoredLoss> withoutFirstPods(List<StoredLoss> losses, double fraction) {
+    int excess = (int) Math.ceil(fraction * losses.stream().mapToInt(loss -> loss.pods.size()).sum());
+    List<StoredLoss> kept = new ArrayList<>();
+    for (StoredLoss loss : losses) {
+      if (excess < loss.pods.size()) {
+        kept.add(excess <= 0 ? loss : loss.withPods(loss.pods.subList(excess, loss.pods.size())));
+      }
+      excess -= loss.pods.size();
+    }
+    return kept;
+  }
+
+  private StoredLoss withPods(List<Pod> some) {
+    Map<String, List<AllocationResult>> theirDevices = new TreeMap<>(devices);
+    theirDevices.keySet().retainAll(
+        some.stream().flatMap(pod -> Stream.of(pod.getSpec().getNodeName(), pod.getMetadata().getUid())).collect(Collectors.toSet()));
+    return new StoredLoss(gang, some, theirDevices, firstGone, lastGone);
   }
 
   /** Copies the collections now, and leaves the costly copies of the pods to the supplier's thread. */

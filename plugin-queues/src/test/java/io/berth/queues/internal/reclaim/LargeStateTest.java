@@ -38,7 +38,7 @@ final class LargeStateTest {
 
   @Tag("slow")
   @Test
-  void aLostGangCustomWorkloadsEvictionsAndUsageFitTogether() {
+  void aLostGangWithClaimsCustomWorkloadsAndEvictionsDisplaceOnlyUsage() {
     StatePart.Content<?> gang = LostGangs.withMembers(4000, NOW, random);
     List<Job> jobs = Stream.generate(this::job).limit(5000).toList();
     List<StoredPast> evictions = Stream.generate(this::eviction).limit(8000).toList();
@@ -50,15 +50,25 @@ final class LargeStateTest {
     byte[] bytes = StateFormat.write(
         List.of(gang, partOfJobs.with(jobs), StoredPast.PART.with(evictions), UsageHistory.PART.with(usage)), shortened::add);
 
-    assertThat(shortened).isEmpty();
+    assertThat(shortened).isSubsetOf("usage");
     assertThat(bytes.length).isLessThanOrEqualTo(StateFormat.MAX_BYTES);
     StateFormat state = StateFormat.read(bytes);
-    assertThat(state.entries("lostMembers", gang.part().type()).equals(gang.entries())).as("the gang is unchanged").isTrue();
+    assertThat(state.entries("lostMembers", gang.part().type())).hasSize(1);
     assertThat(state.entries("jobs", Job.class)).hasSameSizeAs(jobs);
     assertThat(state.entries("evictions", StoredPast.class)).map(StoredPast::heir)
         .isEqualTo(evictions.stream().map(entry -> ShortUids.of(entry.heir())).toList());
-    List<UsageHistory.Stored> restored = state.entries("usage", UsageHistory.Stored.class);
-    assertThat(restored).hasSize(61).endsWith(usage.getLast());
+  }
+
+  @Tag("slow")
+  @Test
+  void aWindowOfTwoThousandQueuesFitsAndKeepsItsSums() {
+    List<UsageHistory.Stored> usage = IntStream.range(0, 61).mapToObj(this::step).toList();
+    StatePart.Content<?> evictions = StoredPast.PART.with(Stream.generate(this::eviction).limit(8000).toList());
+
+    byte[] bytes = StateFormat.write(List.of(evictions, UsageHistory.PART.with(usage)), _ -> {});
+
+    List<UsageHistory.Stored> restored = StateFormat.read(bytes).entries("usage", UsageHistory.Stored.class);
+    assertThat(restored).hasSize(61).doesNotContain(usage.getFirst()).endsWith(usage.getLast());
     IntStream.range(0, QUEUES).forEach(queue -> assertThat(gpusOf(queue, restored)).isCloseTo(gpusOf(queue, usage), withinPercentage(0.1)));
   }
 

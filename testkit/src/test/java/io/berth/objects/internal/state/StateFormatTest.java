@@ -98,6 +98,16 @@ final class StateFormatTest {
     assertThat(ShortUids.of("3f2b8c1e-5a47-4d90-b6e3-0c9d7a1f4e58")).isEqualTo("QAQhS/Mg").isEqualTo(ShortUids.of("QAQhS/Mg"));
   }
 
+  @Test
+  void aShortUidOfTwoPodsIsNotExpanded() {
+    String uid = "3f2b8c1e-5a47-4d90-b6e3-0c9d7a1f4e58";
+    String hash = ShortUids.of(uid);
+    String colliding = hash; // a UID of that length is its own short form
+
+    assertThat(ShortUids.expanding(Stream.of(uid, uid)).apply(hash)).isEqualTo(uid);
+    assertThat(ShortUids.expanding(Stream.of(uid, colliding, uid)).apply(hash)).isEqualTo(hash);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"[]", "[{}, {'a': null}, {'a': []}]", "[[], [[]], [[1], []]]", "[1, 'a', {'all': 1}, [], 1.5]",
     "[{'rows': 1, 'count': 2}, {'all': {'fields': 3}}]"})

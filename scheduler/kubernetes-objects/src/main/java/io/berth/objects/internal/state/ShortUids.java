@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /**
  * Abbreviates the UIDs by which a large state refers to pods, since random UIDs do not compress. A short UID is the first 48 bits of the
  * UID's SHA-256 in Base64, which is a stored format. Among 150,000 pods, it matches a wrong one with a chance of one in two billion.
+ * If it matches two pods, it stands for neither.
  */
 public final class ShortUids {
   private static final int BYTES = 6;
@@ -54,7 +55,7 @@ public final class ShortUids {
       if (stored.length() != LENGTH) {
         return stored;
       }
-      unread.forEach(uid -> byShortUid.put(of(uid), uid));
+      unread.forEach(uid -> byShortUid.merge(of(uid), uid, (known, _) -> known.equals(uid) ? uid : of(uid)));
       unread = Stream.empty();
       return byShortUid.getOrDefault(stored, stored);
     }

@@ -21,7 +21,7 @@ import java.util.zip.GZIPOutputStream;
  * <ol>
  * <li>While the state exceeds 512 KiB, parts are abbreviated and stored in {@link Columns}. A smaller state stays plain, so that people can
  * read it, and so can the older versions that an upgrade or a rollback runs.
- * <li>While it exceeds {@link StateFormat#MAX_BYTES}, parts are approximated, and then lose their first entries.
+ * <li>While it exceeds {@link StateFormat#MAX_BYTES}, parts are approximated, and then cut.
  * </ol>
  *
  * <p>Small parts never shrink, since that would gain little. Each part is a gzip member of its own, so that it can be measured and replaced
@@ -168,7 +168,7 @@ final class StatePacker {
     }
 
     void dropAbout(double fraction) {
-      set(entries.subList((int) Math.ceil(entries.size() * Math.min(1, fraction + MARGIN)), entries.size()));
+      set(part.cut().apply(entries, Math.min(1, fraction + MARGIN)));
     }
 
     private void set(List<T> newEntries) {

@@ -9,9 +9,16 @@ import java.util.function.UnaryOperator;
  *
  * @param abbreviation removes from an entry what its reader can do without, as {@link ShortUids} does
  * @param approximations ever coarser versions of all entries, which are tried before an entry is left out
+ * @param cut the last resort, which by default leaves out the first entries
  */
 public record StatePart<T>(String name, Class<T> type, Rank rank, UnaryOperator<T> abbreviation,
-    List<UnaryOperator<List<T>>> approximations) {
+    List<UnaryOperator<List<T>>> approximations, Cut<T> cut) {
+
+  /** Returns the entries without at least this fraction of their content. The fraction is above zero, and at most one. */
+  @FunctionalInterface
+  public interface Cut<T> {
+    List<T> apply(List<T> entries, double fraction);
+  }
 
   /** The order in which parts shrink if the state is too large. */
   public enum Rank {
@@ -27,15 +34,20 @@ public record StatePart<T>(String name, Class<T> type, Rank rank, UnaryOperator<
   public record Content<T>(StatePart<T> part, List<T> entries) {}
 
   public static <T> StatePart<T> of(String name, Class<T> type, Rank rank) {
-    return new StatePart<>(name, type, rank, UnaryOperator.identity(), List.of());
+    return new StatePart<>(name, type, rank, UnaryOperator.identity(), List.of(),
+        (entries, fraction) -> entries.subList((int) Math.ceil(entries.size() * fraction), entries.size()));
   }
 
   public StatePart<T> abbreviatedBy(UnaryOperator<T> function) {
-    return new StatePart<>(name, type, rank, function, approximations);
+    return new StatePart<>(name, type, rank, function, approximations, cut);
   }
 
   public StatePart<T> approximatedBy(List<UnaryOperator<List<T>>> functions) {
-    return new StatePart<>(name, type, rank, abbreviation, functions);
+    return new StatePart<>(name, type, rank, abbreviation, functions, cut);
+  }
+
+  public StatePart<T> cutBy(Cut<T> function) {
+    return new StatePart<>(name, type, rank, abbreviation, approximations, function);
   }
 
   public Content<T> with(List<T> entries) {
