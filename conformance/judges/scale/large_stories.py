@@ -131,6 +131,28 @@ def gang(nodes, claims=False, reclaims=False):
     return world, started('gang', members, may_evict=members if reclaims else 0)
 
 
+def restart(nodes):
+    """A JobSet on four fifths of the nodes restarts after a crash: its Job is deleted and created again. Other jobs of its team wait."""
+    world, members = LargeWorld(nodes, gpus_of_teams=0), nodes * 4 // 5
+    team = world.queue('owner', 8 * nodes)
+    world.objects.append(obj('scheduling.run.ai/v2alpha2', 'PodGroup', 'train', saved('group'), spec={'minMember': members, 'queue': team}))
+    first, second = [world.job('train', team, 8, members) for _ in range(2)]
+    for job in first, second:
+        job['spec']['template']['metadata']['labels']['jobset.sigs.k8s.io/jobset-name'] = 'train'
+        job['spec']['template']['metadata']['annotations'] = job['metadata']['annotations'] = {'pod-group-name': 'train'}
+    for pod in world.save(first, world.nodes[:members], 2, 8):
+        pod['metadata']['annotations'] = first['metadata']['annotations']
+    for i, node in enumerate(world.nodes[members:]):
+        world.save(world.job(f'run{i}', team, 8), [node], 2, 8)
+    for i in range(10):
+        world.save(world.different_job(f'wait{i}', team, 8), [None], 1)
+    world.step(START, finish='pod/train-0', exitCode=1)
+    world.step(START + 1, delete='job/train')
+    world.step(START + 40, create=second)
+    world.until = START + 50
+    return world, started('train', members)
+
+
 def mass_reclaim(nodes, claims=False):
     """Half of the teams borrow all that the others own, and have the backlog. The others submit jobs for a tenth of the cluster."""
     world, jobs = LargeWorld(nodes, claims), nodes // 5
@@ -209,6 +231,7 @@ LARGE_STORIES = {
     'large-gang': ([200, 1000, 5000], gang),
     'large-gang-claims': ([80, 400, 2000], partial(gang, claims=True)),
     'large-gang-reclaims': ([200, 1000], partial(gang, reclaims=True)),
+    'large-gang-restarts': ([200, 1000], restart),
     'large-reclaim': ([200, 1000], mass_reclaim),
     'large-reclaim-claims': ([80, 400], partial(mass_reclaim, claims=True)),
     'large-lost-zone': ([200, 1000], lost_zone),

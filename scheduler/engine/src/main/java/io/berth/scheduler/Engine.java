@@ -426,6 +426,7 @@ final class Engine {
     if (!mayBegin()) {
       return false;
     }
+    services.held.catchUp();
     parts.view().cycleBegins();
     QueuedPod pod = queue.pop();
     if (pod == null) {

@@ -6,8 +6,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.nodes.NodeStates;
-import io.berth.objects.internal.state.StatePart;
-import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
@@ -43,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -89,7 +88,12 @@ final class GangMemberHolds {
   private final Set<String> withReplicas = new HashSet<>();
   /** The UIDs of the members that were lost since the last review. */
   private final Set<String> newlyLost = new HashSet<>();
+  /** The members, by UID, that large holds have yet to include. */
+  private final SequencedMap<IndexedGroup, Map<String, LostMember>> unheld = new LinkedHashMap<>();
   private boolean leading;
+
+  /** A member with its devices by node, which are read before its claims are deleted. */
+  private record LostMember(PodInfo pod, Map<String, List<AllocationResult>> devices, Instant gone) {}
 
   /**
    * The lost members of one gang, and when the first and the last of them are gone.
@@ -119,7 +123,8 @@ final class GangMemberHolds {
           lost(gang, pod);
         }
       });
-      storedState.add(StatePart.of("lostMembers", StoredLoss.class, Rank.ROOM), this::save, entries -> entries.forEach(this::restore));
+      held.onCatchUp(this::catchUp);
+      storedState.add(StoredLoss.part("lostMembers"), this::save, entries -> entries.forEach(this::restore));
     }
   }
 
@@ -149,20 +154,48 @@ final class GangMemberHolds {
   private void lost(IndexedGroup gang, PodInfo pod) {
     Loss earlier = losses.get(gang.id());
     boolean isHeld = earlier != null && earlier.entry.isVacating(pod);
-    boolean restarts = (earlier != null && earlier.restarting > 0) || restartsJobSet(gang, pod);
-    if (isHeld || (!restarts && gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
+    boolean wasRestarting = earlier != null && earlier.restarting > 0;
+    boolean restarts = wasRestarting || restartsJobSet(gang, pod);
+    if (isHeld || (!restarts && (earlier == null || !gang.isIncomplete()) && gang.stranded().isEmpty())) {
       return;
     }
-    List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(queues.withQueueLabels(pod)))
-        .toList();
-    long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
-    Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
-    held.devicesOf(List.of(pod))
-        .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
-    JobRoom entry = roomOf(gang, lost, devices);
-    newlyLost.add(pod.uid());
     Instant now = handle.timers().now();
     Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
+    unheld.computeIfAbsent(gang, _ -> new LinkedHashMap<>())
+        .putIfAbsent(pod.uid(), new LostMember(queues.withQueueLabels(pod), held.devicesOf(List.of(pod)), gone));
+    newlyLost.add(pod.uid());
+    if (earlier == null || earlier.lost.size() < HeldRoom.SMALL_HOLD || restarts != wasRestarting) {
+      holdLostMembers();
+    } else {
+      reviewLater();
+    }
+  }
+
+  /** A large hold must also have the losses that a cycle would only notice when it reads the gang. */
+  private void catchUp() {
+    if (!losses.isEmpty()) {
+      index().resolveMarked();
+      holdLostMembers();
+    }
+  }
+
+  private void holdLostMembers() {
+    while (!unheld.isEmpty()) {
+      var next = unheld.pollFirstEntry();
+      extendHold(next.getKey(), List.copyOf(next.getValue().values()));
+    }
+  }
+
+  private void extendHold(IndexedGroup gang, List<LostMember> members) {
+    Loss earlier = losses.get(gang.id());
+    List<PodInfo> lost =
+        Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), members.stream().map(LostMember::pod)).toList();
+    long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
+    Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
+    members.forEach(member -> member.devices
+        .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList())));
+    JobRoom entry = roomOf(gang, lost, devices);
+    Instant gone = Collections.max(members.stream().map(LostMember::gone).toList());
     hold(earlier == null
         ? new Loss(gang, lost, entry, gone, gone, olderEqualsOf(gang, lost), restarting)
         : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals,
@@ -217,6 +250,7 @@ final class GangMemberHolds {
     if (gang == null || !isServed.test(lost.get(0))) {
       return;
     }
+    holdLostMembers();
     Loss seen = losses.get(gang.id());
     Instant firstGone = storedState.atMost(LONGEST_TERMINATION, stored.firstGone());
     Instant lastGone = storedState.atMost(LONGEST_TERMINATION, stored.lastGone());
@@ -329,7 +363,8 @@ final class GangMemberHolds {
     newlyLost.clear();
     for (String id : List.copyOf(losses.keySet())) {
       IndexedGroup gang = index().current(requireNonNull(losses.get(id)).gang);
-      Loss loss = requireNonNull(losses.get(id)); // reading the gang may have shown a further loss
+      holdLostMembers(); // reading the gang may have shown a further loss
+      Loss loss = requireNonNull(losses.get(id));
       Instant due = jobs.afterBackoff(loss.lost.stream().map(WatchedJobs::jobOf).toList(), loss.lastGone).plus(period);
       Instant limit = allowance.spentAt(id, loss.firstGone).plus(period);
       String reason = whyNeedless(gang, loss);

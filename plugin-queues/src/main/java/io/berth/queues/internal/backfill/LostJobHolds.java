@@ -11,8 +11,6 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.nodes.NodeStates;
-import io.berth.objects.internal.state.StatePart;
-import io.berth.objects.internal.state.StatePart.Rank;
 import io.berth.objects.internal.state.StoredParts.Snapshot;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
@@ -43,6 +41,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -81,6 +80,8 @@ final class LostJobHolds {
   private final Usage<String> pods;
   private final IdleAllowance allowance = new IdleAllowance();
   private final Map<String, Loss> byController = new LinkedHashMap<>();
+  /** The large losses whose holds lack their latest pods. */
+  private final SequencedMap<String, Loss> grown = new LinkedHashMap<>();
 
   /** The lost pods of one controller, and the hold for those that no gang holds. */
   private static final class Loss {
@@ -120,7 +121,8 @@ final class LostJobHolds {
     jobs.addListener((uid, before, after) -> reviewIfLost(uid));
     pods = handle.usage(pod -> pod.terminating() ? null : controllerOf(pod), pod -> Resources.EMPTY);
     pods.addListener((before, after) -> reviewIfLost(requireNonNull(after == null ? before : after).key()));
-    storedState.add(StatePart.of("lostJobs", StoredLoss.class, Rank.ROOM), this::save, entries -> entries.forEach(this::restore));
+    heldRoom.onCatchUp(this::catchUp);
+    storedState.add(StoredLoss.part("lostJobs"), this::save, entries -> entries.forEach(this::restore));
   }
 
   private static @Nullable String controllerOf(PodInfo pod) {
@@ -140,8 +142,19 @@ final class LostJobHolds {
     loss.lost.add(view.withQueueLabels(pod));
     loss.devices.put(pod.uid(), heldRoom.devicesOf(pod));
     loss.lastGone = Collections.max(List.of(loss.lastGone, now, LeavingPods.endOfGrace(pod).orElse(now)));
-    hold(controller, loss, loss.lost);
+    if (loss.lost.size() <= HeldRoom.SMALL_HOLD) {
+      hold(controller, loss, loss.lost);
+    } else {
+      grown.put(controller, loss);
+    }
     alarm.ringBy(now);
+  }
+
+  private void catchUp() {
+    while (!grown.isEmpty()) {
+      var next = grown.pollFirstEntry();
+      hold(next.getKey(), next.getValue(), next.getValue().lost);
+    }
   }
 
   private void reviewIfLost(String controller) {
@@ -151,6 +164,7 @@ final class LostJobHolds {
   }
 
   private void review() {
+    heldRoom.catchUp();
     Instant now = handle.timers().now();
     for (String controller : List.copyOf(byController.keySet())) {
       Loss loss = requireNonNull(byController.get(controller));
@@ -258,8 +272,14 @@ final class LostJobHolds {
   /** The devices are stored by pod, and the first loss with its start. */
   private Snapshot<StoredLoss> save() {
     return Snapshot.deferring(byController.entrySet().stream()
+        .filter(each -> !each.getValue().lost.stream().allMatch(this::isHeldByLargeGang))
         .map(each -> StoredLoss.snapshot(each.getKey(), each.getValue().lost, each.getValue().devices, each.getValue().began,
             each.getValue().lastGone)));
+  }
+
+  /** The gang's hold is stored, and counts in the same way. A second copy of its pods would displace other parts of the state. */
+  private boolean isHeldByLargeGang(PodInfo pod) {
+    return memberHolds.holdOf(pod).filter(hold -> hold.arriving().size() > HeldRoom.SMALL_HOLD).isPresent();
   }
 
   private void restore(StoredLoss stored) {

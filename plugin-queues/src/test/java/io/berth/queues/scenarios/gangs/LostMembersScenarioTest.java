@@ -20,6 +20,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -29,7 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +95,17 @@ class LostMembersScenarioTest {
     crashed().after(Duration.ofMinutes(10)).then(LostMembersScenarioTest::isHeld).arrives(member("Job", 2), member("Job", 3))
         .when("they count", jobHas(2))
         .after(SETTLE).then(bound("g-2", 1)).then(bound("g-3", 1)).run();
+  }
+
+  @Tag("slow")
+  @Test
+  void aLargeGangKeepsTheRoomOfAllMembersThatCrashTogether() {
+    int size = HeldRoom.SMALL_HOLD + 8;
+    kai(nodes(size)).inThisOrderOnly().using(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h")))
+        .with(kaiGroup("g", size), job(size))
+        .running(IntStream.range(0, size).mapToObj(number -> member("Job", number).on("n0")).toArray(PodFixture[]::new))
+        .arrives(pod("small").cpu("1").label("kai.scheduler/queue", "q"))
+        .when("all crash", crash(IntStream.range(0, size).toArray())).after(SETTLE).then(LostMembersScenarioTest::isHeld).run();
   }
 
   @Test

@@ -65,6 +65,18 @@ class ReturningJobsScenarioTest {
     assertThat(outcome.starts("younger")).isEmpty();
   }
 
+  @Tag("slow")
+  @Test
+  void aLargeJobKeepsThePartOfAllItsPods() throws IOException {
+    GpuStory story = GpuStory.nodes(6).queue("lab", 0, 40, "").step("0s", "cordon: n5")
+        .at("1s", stoppingAtOnce(job("older", "lab", 1).pods(40))).step("1m", "uncordon: n5").at("2m", job("younger", "lab", 1));
+    for (int node = 0; node < 5; node++) {
+      story = story.step("10m", "drain: n" + node);
+    }
+
+    assertThat(GpuOutcome.of(story, "11m", folder).starts("younger")).isEmpty();
+  }
+
   @Test
   void thatPartSurvivesARestart() throws IOException {
     GpuStory story = atTheLimit().at("10m", job("owner", "prod", 8).on("n0"));

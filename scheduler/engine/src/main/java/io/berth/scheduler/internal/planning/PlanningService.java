@@ -134,6 +134,9 @@ public final class PlanningService implements PodGroupCycle.Trials {
     if (outer != null) {
       return parts.held().under(view, () -> continueTrial(outer, steps));
     }
+    if (!view.assumes(Assumption.EMPTY_CLUSTER)) {
+      parts.held().catchUp();
+    }
     return deferringQueueChanges(() -> parts.held().under(view, () -> beginTrial(runners, steps)));
   }
 

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * wakes the pods that they have kept out.
  */
 public final class HeldRoom {
+  /** Replacing a hold takes time for each of its pods. A larger hold therefore grows in batches: see {@link #onCatchUp}. */
+  public static final int SMALL_HOLD = 32;
+
   final RoomTracker room;
   private final HeldAmounts amounts;
   private final Map<String, OpenReservation.Slot> byWinner = new LinkedHashMap<>();
@@ -62,6 +65,7 @@ public final class HeldRoom {
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private BiConsumer<RoomHold, Boolean> onChange;
   private Consumer<RoomHold> onGivenUp = hold -> {};
+  private final List<Runnable> catchUps = new ArrayList<>();
   private @Nullable Supplier<TurnGiver> turnsFactory;
   @Nullable TurnGiver turns;
   private TrialView view = TrialView.REAL;
@@ -98,6 +102,16 @@ public final class HeldRoom {
   /** Adds a callback for each hold that ends unused. No event of the cluster shows that a search may now count on its room. */
   public void onGivenUp(Consumer<RoomHold> callback) {
     onGivenUp = onGivenUp.andThen(callback);
+  }
+
+  /** Adds a callback that applies postponed changes to its holds. It must be cheap if there are none. */
+  public void onCatchUp(Runnable callback) {
+    catchUps.add(callback);
+  }
+
+  /** Brings all holds up to date. The engine calls it before each cycle, and before each trial that sees holds. */
+  public void catchUp() {
+    catchUps.forEach(Runnable::run);
   }
 
   void givenUp(RoomHold hold) {
