@@ -25,7 +25,7 @@ public final class Fixtures {
 
   private Fixtures() {}
 
-  /** A pod without containers, in namespace {@code default}; {@code uid} is its name until another is given. */
+  /** A pod without containers, in namespace {@code default}. Its default UID is its name, or {@code NAMESPACE-NAME} elsewhere. */
   public static PodFixture pod(String name) {
     return new PodFixture(name);
   }

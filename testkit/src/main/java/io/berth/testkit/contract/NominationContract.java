@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
  * whichever reason. Until then, it is held against the pods that {@code handle.room().isHeldAgainst} names. The pod is named {@code p},
  * and is nominated to the nodes {@code n0} and {@code n1}.
  *
- * <p>The kit finds a hold that keeps no pod out only if the plugin admits fewer than 16 pods on a node.
+ * <p>The kit checks whom a hold keeps out only if the plugin admits fewer than 16 pods on a node, and is no {@link PermitPlugin}. It does
+ * not find a hold that is missing on other nodes; test that in a scenario.
  */
 public abstract class NominationContract<P extends NominationExtensions> extends PluginContract<P> {
   private static final String OTHER_NODE = "n1";
