@@ -1,8 +1,11 @@
 package io.berth.resize.queues;
 
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.resize.kai.KaiPodGroup;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -136,6 +139,11 @@ public final class PodJob {
     return owners.owners().isEmpty() ? null : owners.top().ref();
   }
 
+  /** Returns the owners whose metadata has been read, from the nearest to the top. */
+  public List<OwnerRef> readOwners() {
+    return owners.owners().stream().filter(Owners.Owner::read).map(Owners.Owner::ref).toList();
+  }
+
   /** Returns the annotations of the top owner, except those longer than 1,024 characters. */
   public Map<String, String> topOwnerAnnotations() {
     return owners.owners().isEmpty() ? Map.of() : owners.top().annotations();
@@ -242,7 +250,13 @@ public final class PodJob {
   boolean isScheduledLike(PodJob other) {
     return membership.equals(other.membership) && priority == other.priority && role == other.role && usesQueues() == other.usesQueues()
         && awaitsOwner() == other.awaitsOwner() && topOwnerAnnotations().equals(other.topOwnerAnnotations())
-        && gangAnnotations().equals(other.gangAnnotations()) && classNeverPreempts == other.classNeverPreempts;
+        && gangAnnotations().equals(other.gangAnnotations()) && classNeverPreempts == other.classNeverPreempts
+        && gangShapers().equals(other.gangShapers());
+  }
+
+  private List<OwnerRef> gangShapers() {
+    return owners.owners().stream().filter(owner -> owner.read() && Operators.kindHas(owner.ref().kind(), KindTrait.SHAPES_GANG))
+        .map(Owners.Owner::ref).toList();
   }
 
   @Override

@@ -3,19 +3,27 @@ package io.berth.resize.plugins;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.Handle;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.PreFilterDecision;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Informer;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.KindTrait;
@@ -25,7 +33,10 @@ import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.formats.GroupObjects;
 import io.berth.queues.internal.formats.GrouperWaits;
 import io.berth.queues.internal.formats.IgnoredSettings;
+import io.berth.queues.internal.formats.InferredGangs;
+import io.berth.queues.internal.formats.InferredTree;
 import io.berth.queues.internal.formats.JobSets;
+import io.berth.queues.internal.formats.MinResources;
 import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.NodePools;
@@ -33,9 +44,11 @@ import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GroupWarnings;
+import io.berth.services.internal.gangs.InferringSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.ClusterFacts;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,10 +67,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places KAI's PodGroups as gangs, with their subgroups and topology constraints. The pods of an owner with the annotation
- * {@value KaiPodGroup#MIN_MEMBER} are a gang too, unless they are in a gang of another format. {@link QueueCapacity} brings this plugin,
- * and reads the owners for it.
+ * {@value KaiPodGroup#MIN_MEMBER} are a gang too, unless they are in a gang of another format. Without either, a distributed job in a queue
+ * is a gang by its spec. {@link QueueCapacity} brings this plugin, and reads the owners for it.
  */
-public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, LifecycleExtensions, BuiltInPlugin {
+public final class KaiPodGroups
+    implements
+      PodGroupSource,
+      InferringSource,
+      PreEnqueuePlugin,
+      PreFilterPlugin,
+      EnqueueExtensions,
+      LifecycleExtensions,
+      BuiltInPlugin {
   /** The plugin's name in a profile. */
   public static final String NAME = "KaiPodGroups";
 
@@ -71,6 +93,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   /** The links of the owners that name a Topology. */
   private final Set<String> ownersWithTopology = new TreeSet<>();
   private final JobSets jobSets;
+  private final InferredGangs inferred;
+  private final Lister<DeviceClass> deviceClasses;
   private final GroupWarnings warnings;
   private final GrouperWaits grouperWaits;
   private final String gracePeriod;
@@ -99,13 +123,17 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     queues = SchedulerQueues.requiredBy(NAME, handle);
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
-    queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
+    Consumer<PodInfo> regroup = pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link));
+    queues.onJobChange(regroup);
+    inferred = new InferredGangs(handle, queues, jobSets, this::mayInfer, this::constrain, regroup);
+    deviceClasses = handle.lister(ResourceKind.DEVICE_CLASSES);
     ClusterFacts clusterFacts = services.clusterFacts;
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
       clusterFacts.setTopologyLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
           .map(KaiPodGroups::labelsOf).orElse(List.of()));
       groups.rebuildAll();
       jobSets.rebuildAll();
+      inferred.rebuildAll();
       ownersWithTopology.forEach(link -> handle.podGroups().changed(NAME, link));
       ownersWithTopology.clear();
     });
@@ -179,6 +207,28 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   @Override
   public void start() {
     groups.start();
+    inferred.start();
+  }
+
+  @Override
+  public @Nullable Inference inferenceOf(PodInfo member) {
+    return inferred.inferenceOf(member);
+  }
+
+  @Override
+  public void membersChanged(PodGroupState group) {
+    inferred.membersChanged(group);
+  }
+
+  /** Rejects the first wave of an inferred gang while the cluster lacks room for all its waves. */
+  @Override
+  public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+    return inferenceOf(pod) == null ? PreFilterDecision.SKIP : MinResources.of(handle).check(pod, snapshot, deviceClasses);
+  }
+
+  @Override
+  public List<ClusterEventWithHint<?>> eventsToRegister() {
+    return MinResources.events();
   }
 
   @Override
@@ -187,7 +237,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       return groups.ref(groupKeyOf(pod));
     }
     PodJob job = queues.job(pod);
-    OwnerRef owner = awaitsPodGrouper(pod, job) ? job.topOwner() : job.gangOwner();
+    OwnerRef owner = awaitsPodGrouper(pod, job) ? job.topOwner() : inferred.workloadOf(pod).orElseGet(job::gangOwner);
     return owner == null ? null : ref(owner);
   }
 
@@ -210,10 +260,15 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
           .forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
     } else if (!namesGroup(pod) && queues.knowsOwners(job) && !awaitsPodGrouper(pod, job)) {
       OwnerRef owner = job.topOwner();
-      Stream.concat(lackOfGroup(pod, job).stream(), IgnoredSettings.ofKai(pod, job, pools))
+      Stream.concat(lackOfGroup(pod, job).stream(), IgnoredSettings.ofKai(pod, job, pools, () -> hasSegments(pod)))
           .forEach(problem -> warnings.warn(owner == null ? GroupWarnings.subjectOf(pod) : ref(owner), problem));
     }
     return Status.SUCCESS;
+  }
+
+  private boolean hasSegments(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().of(pod);
+    return gang != null && InferredTree.hasSegments(gang.root());
   }
 
   /** Remembers the last answer, since each member would read all subgroups again. */
@@ -234,9 +289,23 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
           .of("its pods got no PodGroup within a minute, and are placed without one; check that KAI's pod-grouper runs "
               + "for the scheduler " + pod.schedulerName() + ", or add the annotation " + AnnotationKeys.SKIP_POD_GROUPER + ": \"true\"")
           .filter(_ -> waitForPodGrouper && pod.nodeName().isEmpty());
-      case NEEDED -> Optional.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
-          + "argument waitForPodGrouper of " + NAME).filter(_ -> job.gangOwner() == null);
+      case NEEDED -> job.gangOwner() != null ? Optional.empty() : whyOneByOne(pod, job);
     };
+  }
+
+  private Optional<String> whyOneByOne(PodInfo pod, PodJob job) {
+    if (!inferred.knowsKindOf(pod, job)) {
+      return Optional.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
+          + "argument waitForPodGrouper of " + NAME);
+    }
+    return Optional.of("its pods are placed one by one, since it has no queue; give it the label " + queues.accounting().rules().queueLabel())
+        .filter(_ -> job.membership().queue().isEmpty());
+  }
+
+  /** Returns whether no declaration comes before the spec of the pod's workload. */
+  private boolean mayInfer(PodInfo pod, PodJob job) {
+    return !waitForPodGrouper && !namesGroup(pod) && !job.gangAnnotations().containsKey(KaiPodGroup.MIN_MEMBER)
+        && groupingOf(pod, job) != Grouping.NONE && !PodGroupIndex.of(handle).hasGroupBesides(NAME, pod);
   }
 
   private boolean awaitsPodGrouper(PodInfo pod, PodJob job) {
@@ -272,6 +341,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   /** Returns the period of the member's PodGroup, or else of its owner's or its own annotation, or else the plugin's. */
   @Override
   public String stalenessGracePeriodOf(PodInfo member) {
+    if (inferred.isServer(member)) {
+      return "-1s";
+    }
     KaiPodGroup group = namesGroup(member) ? groups.get(groupKeyOf(member)) : null;
     PodJob job = queues.job(member);
     return Stream.of(group == null ? "" : Objects.toString(group.getSpec().stalenessGracePeriod(), ""),
@@ -288,6 +360,10 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       return new Resolution.Blocked(
           "waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner() + bound
               + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
+    }
+    Resolution bySpec = inferred.resolve(pod);
+    if (!(bySpec instanceof Resolution.None)) {
+      return bySpec;
     }
     OwnerRef owner = job.gangOwner();
     if (owner == null || yieldsToOtherGroup(pod, job)) {

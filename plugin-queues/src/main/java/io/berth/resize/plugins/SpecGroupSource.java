@@ -11,9 +11,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
-import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -80,8 +78,6 @@ abstract class SpecGroupSource<T extends SpecObject>
 
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return List.of(ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN)),
-        ClusterEventWithHint.of(EventResource.NODE,
-            ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE).or(ActionType.UPDATE_NODE_TAINT).or(ActionType.UPDATE_NODE_LABEL)));
+    return MinResources.events();
   }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,8 @@ public final class IgnoredSettings {
       Map.entry("scheduling.volcano.sh/queue-", NO_QUEUES),
       Map.entry("scheduling.volcano.sh/group-min-", "set the minimum in a PodGroup, and name that in the pod template")));
   private static final Map<String, String> KAI_ANNOTATIONS = new TreeMap<>(Map.of(
-      "kai.scheduler/segment-", "name a PodGroup that has a subgroup for each segment"));
+      "kai.scheduler/segment-",
+      "segments need a size, a placement, a Topology, and numbered workers in a gang that follows from the workload's spec"));
   private static final Map<String, String> KAI_OWNER_ANNOTATIONS =
       new TreeMap<>(Map.of(KaiPodGroup.MIN_MEMBER, ON_OWNER, "kai.scheduler/topology-", ON_OWNER));
 
@@ -114,12 +116,17 @@ public final class IgnoredSettings {
         .flatMap(problems -> problems);
   }
 
-  /** Returns the problems of a pod without a PodGroup, whose annotations and those of its owner no pod-grouper has read. */
-  public static Stream<String> ofKai(PodInfo pod, PodJob job, NodePools pools) {
+  /**
+   * Returns the problems of a pod without a PodGroup, whose annotations and those of its owner no pod-grouper has read.
+   *
+   * @param hasSegments whether the pod is in a gang with segments
+   */
+  public static Stream<String> ofKai(PodInfo pod, PodJob job, NodePools pools, BooleanSupplier hasSegments) {
     Map<String, String> own = pod.pod().getMetadata().getAnnotations();
     Map<String, String> onlyOnPod = new HashMap<>(requireNonNullElse(own, Map.of()));
     onlyOnPod.keySet().removeAll(job.gangAnnotations().keySet());
-    return Stream.of(annotations(own, KAI_ANNOTATIONS), annotations(job.topOwnerAnnotations(), KAI_ANNOTATIONS),
+    Stream<String> ofSegments = Stream.concat(annotations(own, KAI_ANNOTATIONS), annotations(job.topOwnerAnnotations(), KAI_ANNOTATIONS));
+    return Stream.of(ofSegments.filter(_ -> !hasSegments.getAsBoolean()),
         invalidDelay(own, GroupObjects.DELAY_ANNOTATION, "the annotation "),
         invalidDelay(job.topOwnerAnnotations(), GroupObjects.DELAY_ANNOTATION, "the annotation "),
         annotations(onlyOnPod, KAI_OWNER_ANNOTATIONS), withoutTopology(job.gangAnnotations()),

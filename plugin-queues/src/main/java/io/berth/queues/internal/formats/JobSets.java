@@ -76,7 +76,8 @@ public final class JobSets {
     built.keySet().stream().sorted().toList().forEach(this::invalidate);
   }
 
-  private void invalidate(String key) {
+  /** Has the pods of all Jobs of the JobSet with this {@code namespace/name} resolved again, also the succeeded ones. */
+  public void invalidate(String key) {
     built.remove(key);
     String namespace = key.substring(0, key.indexOf('/') + 1);
     sets.getOrDefault(key, Map.of()).keySet().forEach(job -> jobChanged.accept(namespace + job));

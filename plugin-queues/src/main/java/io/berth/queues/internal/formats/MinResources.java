@@ -12,6 +12,9 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.event.ActionType;
+import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -59,6 +62,8 @@ import org.jspecify.annotations.Nullable;
  * waiting --first pod placed--&gt; started --minResources placed, or time is up--&gt; done --last pod gone--&gt; waiting
  * </pre>
  *
+ * <p>An inferred gang with several waves has the requests of all of them as its {@code minResources}.
+ *
  * <p>Room counts as free if the group could preempt or reclaim it, since each later member does that for itself.
  */
 public final class MinResources {
@@ -74,6 +79,8 @@ public final class MinResources {
   private final Map<String, Function<PodInfo, @Nullable String>> sources = new TreeMap<>();
   /** The argument {@link #AUTOSCALED} of the sources that were given it. */
   private final Map<String, Boolean> autoscaledSources = new HashMap<>();
+  /** By the name of a source without PodGroups, the function that returns the minimum of a pod's group. */
+  private final Map<String, Function<PodInfo, Resources>> inferringSources = new HashMap<>();
   private final Map<String, Resources> minimums = new HashMap<>();
   /** The groups that have had a pod placed, possibly only in a trial, with the end of their time once it is known. */
   private final Map<String, Optional<Instant>> started = new LinkedHashMap<>();
@@ -139,21 +146,59 @@ public final class MinResources {
     if (sources.putIfAbsent(source, groupKey) != null) {
       return;
     }
-    if (books == null) {
-      books = handle.usage(this::groupOf);
-      books.addListener((before, after) -> Stream.of(before, after).filter(Objects::nonNull).forEach(charge -> podsChanged(charge.key())));
-    }
+    openBooks();
     GroupObjects.onChange(groups, SpecObject::getSpec, object -> {
       SpecObject latest = groups.get(object.getMetadata().getNamespace(), object.getMetadata().getName());
-      String group = source + " " + GroupObjects.keyOf(object);
-      Resources minimum = latest == null ? Resources.EMPTY : readOrNothing(latest);
-      Resources before = minimum.isEmpty() ? minimums.remove(group) : minimums.put(group, minimum);
-      podsChanged(group);
-      if (before != null && !before.equals(minimum)) {
-        changed.add(group);
-        handle.activator().activate(books().charges(group).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList());
-      }
+      setMinimum(source + " " + GroupObjects.keyOf(object), latest == null ? Resources.EMPTY : readOrNothing(latest));
     });
+  }
+
+  /** Applies the rule to groups that have no object. If a function's answer for a pod changes, call {@link #readAgain}. */
+  void follow(String source, Function<PodInfo, @Nullable String> groupKey, Function<PodInfo, Resources> minimum) {
+    sources.put(source, groupKey);
+    inferringSources.put(source, minimum);
+    openBooks();
+  }
+
+  void readAgain(PodInfo pod) {
+    Charge<String> known = books().charge(pod.uid());
+    if (known != null && known.key().equals(groupOf(pod))) {
+      inferMinimum(known);
+    } else {
+      books().recomputePod(pod.uid());
+    }
+  }
+
+  private void openBooks() {
+    if (books == null) {
+      books = handle.usage(this::groupOf);
+      books.addListener((before, after) -> {
+        if (after != null && !handle.planning().isInTrial()) {
+          inferMinimum(after);
+        }
+        Stream.of(before, after).filter(Objects::nonNull).forEach(charge -> podsChanged(charge.key()));
+      });
+    }
+  }
+
+  private void inferMinimum(Charge<String> member) {
+    Function<PodInfo, Resources> minimum = inferringSources.get(sourceOf(member.key()));
+    if (minimum != null) {
+      setMinimum(member.key(), minimum.apply(member.pod()));
+    }
+  }
+
+  private void setMinimum(String group, Resources minimum) {
+    Resources before = minimum.isEmpty() ? minimums.remove(group) : minimums.put(group, minimum);
+    podsChanged(group);
+    if (before != null && !before.equals(minimum)) {
+      changed.add(group);
+      handle.activator().activate(books().charges(group).stream().filter(charge -> !charge.allocated()).map(Charge::pod).toList());
+    }
+  }
+
+  private boolean isInferred(String group) {
+    return inferringSources.containsKey(sourceOf(group));
   }
 
   /**
@@ -221,6 +266,9 @@ public final class MinResources {
 
   private void update(String group) {
     Usage<String> usage = books();
+    if (usage.charges(group).isEmpty() && isInferred(group)) {
+      minimums.remove(group);
+    }
     if (usage.charges(group).isEmpty() || !minimums.containsKey(group)) {
       done.remove(group);
     }
@@ -330,17 +378,33 @@ public final class MinResources {
         }
         retryAfterRelease(pod, start);
         precedence.jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
-        String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? " for its minResources" : "");
+        String purpose = isInferred(group) ? " with its later pods" : " for its minResources";
+        String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? purpose : "");
         String beside = kept.get(name) > 0 ? " beside " + format(name, kept.getExact(name)) + " kept for groups that have started" : "";
         String left = format(name, free.subtract(kept.getExact(name)).max(BigInteger.ZERO));
         String remedy = autoscaled || nodes.total(name).compareTo(needed.getExact(name)) >= 0 ? ""
-            : "; they are too small, and no autoscaler sees that: add nodes, or set the argument " + AUTOSCALED + " of "
-                + sourceOf(group);
+            : "; they are too small, and no autoscaler sees that: add nodes, or set the argument "
+                + (isInferred(group) ? "nodeProvisionTime of QueueCapacity" : AUTOSCALED + " of " + sourceOf(group));
+        String subject = isInferred(group) ? "its job" : "its PodGroup";
         return PreFilterDecision
-            .reject(Status.unresolvable("its PodGroup needs " + needs + ", but the nodes have " + left + " free" + beside + remedy));
+            .reject(Status.unresolvable(subject + " needs " + needs + ", but the nodes have " + left + " free" + beside + remedy));
       }
     }
     return PreFilterDecision.SKIP;
+  }
+
+  /** Returns whether these first pods and the ones to come need more of a resource than all their nodes have. */
+  boolean exceedsNodes(List<PodInfo> first, Resources toCome) {
+    Resources needed = first.stream().map(pod -> pod.resources().onNode()).reduce(toCome, Resources::plus);
+    UsableNodes nodes = usableNodes(handle.planning().currentSnapshot(), first, needed);
+    return toCome.names().stream().anyMatch(name -> nodes.total(name).signum() > 0 && nodes.total(name).compareTo(needed.getExact(name)) < 0);
+  }
+
+  /** Returns the events after which a pod that {@link #check} has rejected may fit. */
+  public static List<ClusterEventWithHint<?>> events() {
+    return List.of(ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN)),
+        ClusterEventWithHint.of(EventResource.NODE,
+            ActionType.ADD.or(ActionType.UPDATE_NODE_ALLOCATABLE).or(ActionType.UPDATE_NODE_TAINT).or(ActionType.UPDATE_NODE_LABEL)));
   }
 
   private boolean isAutoscaled(String group) {

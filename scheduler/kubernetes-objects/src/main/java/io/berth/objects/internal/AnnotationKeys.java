@@ -18,6 +18,11 @@ public final class AnnotationKeys {
   public static final String TOPOLOGY = "kai.scheduler/topology";
   public static final String REQUIRED_PLACEMENT = "kai.scheduler/topology-required-placement";
   public static final String PREFERRED_PLACEMENT = "kai.scheduler/topology-preferred-placement";
+  public static final String SEGMENT_SIZE = "kai.scheduler/segment-size";
+  public static final String SEGMENT_REQUIRED_PLACEMENT = "kai.scheduler/segment-topology-required-placement";
+  public static final String SEGMENT_PREFERRED_PLACEMENT = "kai.scheduler/segment-topology-preferred-placement";
+  public static final String LEADER_WORKER_SIZE = "leaderworkerset.sigs.k8s.io/size";
+  public static final String LEADER_WORKER_EXCLUSIVE_TOPOLOGY = "leaderworkerset.sigs.k8s.io/exclusive-topology";
   public static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
   public static final String STALENESS_GRACE_PERIOD = PodGroupSource.STALENESS_GRACE_PERIOD;
   public static final String EXCLUSIVE_TOPOLOGY = "alpha.jobset.sigs.k8s.io/exclusive-topology";
@@ -66,6 +71,7 @@ public final class AnnotationKeys {
 
   private static final Set<String> ALL = Set.of(
       KAI_POD_GROUP, VOLCANO_POD_GROUP, VOLCANO_TASK, MIN_MEMBER, TOPOLOGY, REQUIRED_PLACEMENT, PREFERRED_PLACEMENT,
+      SEGMENT_SIZE, SEGMENT_REQUIRED_PLACEMENT, SEGMENT_PREFERRED_PLACEMENT, LEADER_WORKER_SIZE, LEADER_WORKER_EXCLUSIVE_TOPOLOGY,
       EXCLUSIVE_TOPOLOGY, EXCLUSIVE_BY_NODE_SELECTOR, CUSTOM_REPLACED_ALONE, COMPLETION_INDEX, SHARED_GPU_CONFIG_MAP,
       SKIP_POD_GROUPER, STALENESS_GRACE_PERIOD, GPU_FRACTION, GPU_FRACTION_DEVICES, GPU_MEMORY, PREEMPTION_DELAY, SESSION,
       SAFE_TO_DISRUPT, DO_NOT_DISRUPT, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, SCALE_DOWN_DISABLED, MIRROR_POD,

@@ -155,7 +155,7 @@ final class KeptFields {
 
   /**
    * Any object within a custom kind. Operators put a pod's fields at any depth, so these are recognised by their names. Backfill reads
-   * the {@code deletionStrategy} of a RayJob.
+   * the {@code deletionStrategy} of a RayJob, and inferred gangs the order of a workload's pods.
    */
   private static final Shape CUSTOM = POD_SPEC
       .with(METADATA, "metadata")
@@ -165,7 +165,8 @@ final class KeptFields {
       .with(NAME, "resourceClaimName", "resourceClaimTemplateName")
       .with(TEXT, "maxSurge", "maxUnavailable")
       .with(texts("type").orElse((name, _) -> inCustomKind(name)), "strategy", "updateStrategy")
-      .with(ALL, "deletionStrategy")
+      .with(ALL, "deletionStrategy", "dependsOn", "startupPolicy", "subGroupPolicy")
+      .with(NAME, "launcherCreationPolicy", "completionMode", "groupName")
       .with(FOR_DRIVER, "opaque")
       .orElse((name, _) -> inCustomKind(name));
 

@@ -2,7 +2,7 @@ package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.objects.internal.workloads.RayPods;
+import io.berth.objects.internal.workloads.Operators;
 import io.berth.simulator.internal.KeptText;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
@@ -26,8 +26,8 @@ public final class PluginInputs {
   /** No additional objects or annotations. */
   public static final PluginInputs NONE = new PluginInputs(List.of(), Set.of(), Set.of());
 
-  /** Backfill reads whether a RayJob's pods end, and finds it through their RayCluster. Most clusters have neither kind. */
-  static final List<ResourceKind<?>> OPTIONAL_OWNERS = List.of(RayPods.JOBS, RayPods.CLUSTERS);
+  /** The workloads whose gangs are inferred. Backfill also reads whether a RayJob's pods end. Most clusters lack some of these kinds. */
+  static final List<ResourceKind<?>> OPTIONAL_OWNERS = Operators.distributedKinds();
 
   private static final List<ResourceKind<?>> OWNERS = List.of(
       ResourceKind.of(CronJob.class), ResourceKind.of(Job.class), ResourceKind.of(Deployment.class), ResourceKind.of(DaemonSet.class));

@@ -12,6 +12,8 @@ import static io.berth.simulator.record.RecordedFields.metadata;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -87,8 +89,15 @@ final class WorkloadFields {
       case "Deployment" -> DEPLOYMENT;
       case "DaemonSet" -> DAEMON_SET;
       case "RayJob" -> object("metadata", metadata("owner"), "spec", RAY_JOB_SPEC);
-      default -> object("metadata", metadata("owner"));
+      default -> Operators.kindHas(kind.kind(), KindTrait.SHAPES_GANG)
+          ? object("metadata", metadata("owner"), "spec", (Field) WorkloadFields::withoutRuntimeFields)
+          : object("metadata", metadata("owner"));
     };
+  }
+
+  private static Object withoutRuntimeFields(Object spec, Names names) {
+    removeRuntimeFields(spec);
+    return spec;
   }
 
   /** Reduces the containers and volumes of all pod specs, in an object that is otherwise recorded whole, to what scheduling reads. */

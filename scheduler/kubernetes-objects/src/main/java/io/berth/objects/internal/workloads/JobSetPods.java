@@ -1,9 +1,20 @@
 package io.berth.objects.internal.workloads;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.GangSpec.InSegment;
+import io.berth.objects.internal.workloads.GangSpec.Leader;
+import io.berth.objects.internal.workloads.GangSpec.Loss;
+import io.berth.objects.internal.workloads.GangSpec.Order;
+import io.berth.objects.internal.workloads.GangSpec.Role;
+import io.berth.objects.internal.workloads.GangSpec.Seat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** JobSets, and the labels and annotations of their pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
 public final class JobSetPods implements Operator {
@@ -27,9 +38,64 @@ public final class JobSetPods implements Operator {
   JobSetPods() {}
 
   @Override
+  public List<ResourceKind<?>> distributedKinds() {
+    return List.of(Operator.resource("jobset.x-k8s.io", "v1alpha2", KIND));
+  }
+
+  @Override
   public List<Kind> kinds() {
     return List.of(Kind.of("jobset.x-k8s.io", KIND, KindTrait.MINIMUM_IN_SPEC, KindTrait.SEVERAL_CONTROLLERS, KindTrait.REPLICATED_JOBS,
-        KindTrait.NO_VOLCANO_GROUP, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
+        KindTrait.SHAPES_GANG, KindTrait.NO_VOLCANO_GROUP, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
+  }
+
+  /** A TrainJob creates a JobSet, which is the gang. */
+  @Override
+  public GangSpec gangSpecOf(String kind, Fields object) {
+    Fields spec = object.object("spec");
+    boolean isInOrder = spec.object("startupPolicy").text("startupPolicyOrder").equals("InOrder");
+    List<Role> roles = new ArrayList<>();
+    for (Fields job : spec.objects("replicatedJobs")) {
+      Order order = isInOrder && !roles.isEmpty()
+          ? new Order(Set.of(roles.getLast().name()), Set.of())
+          : new Order(awaitedBy(job, "Ready"), awaitedBy(job, "Complete"));
+      roles.add(roleOf(job, order, PodTemplate.annotationsOf(object)));
+    }
+    return GangSpec.of(object, roles, Loss.DEPENDS_ON_JOB, spec.isTrue("suspend"));
+  }
+
+  private static Set<String> awaitedBy(Fields job, String status) {
+    return job.objects("dependsOn").stream().filter(other -> other.text("status").equals(status)).map(other -> other.text("name"))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Role roleOf(Fields replicated, Order order, Map<String, String> ofSet) {
+    Fields job = replicated.object("template");
+    Fields spec = job.object("spec");
+    int parallelism = spec.count("parallelism", 1);
+    int completions = spec.count("completions", parallelism);
+    int size = Math.min(parallelism, completions);
+    Map<String, String> annotations = PodTemplate.annotationsOf(job);
+    PodTemplate template = PodTemplate.of(spec.object("template")).with(job.object("metadata", "labels").texts(), Map.of());
+    boolean isExclusive = isExclusive(annotations) || isExclusive(ofSet);
+    return new Role(replicated.text("name"), replicated.count("replicas", 1), size, size,
+        size == completions && !spec.text("completionMode").equals("NonIndexed"), template, annotations, order,
+        isExclusive ? new Leader(template, true, InSegment.COUNTED) : null);
+  }
+
+  private static boolean isExclusive(Map<String, String> annotations) {
+    return annotations.containsKey(AnnotationKeys.EXCLUSIVE_TOPOLOGY) && !annotations.containsKey(AnnotationKeys.EXCLUSIVE_BY_NODE_SELECTOR);
+  }
+
+  @Override
+  public @Nullable Seat seatOf(PodInfo pod, GangSpec spec) {
+    String role = pod.labels().get(REPLICATED_JOB_LABEL);
+    return role == null ? null : Seat.of(role, Seat.numberIn(pod.labels(), PREFIX + "job-index", 0),
+        Seat.numberIn(pod.pod().getMetadata().getAnnotations(), AnnotationKeys.COMPLETION_INDEX, -1));
+  }
+
+  @Override
+  public String workloadNameOf(PodInfo pod) {
+    return pod.labels().getOrDefault(NAME_LABEL, "");
   }
 
   /** A JobSet lets the pod's Job fail for that. */

@@ -18,8 +18,12 @@ public enum KindTrait {
   SEVERAL_CONTROLLERS,
   /** Consists of the replicated jobs of a JobSet. */
   REPLICATED_JOBS,
-  /** Has a minimum that KAI's pod-grouper reads from its spec. Berth reads only the metadata of owners. */
+  /** Has a minimum that KAI's pod-grouper reads from its spec. */
   MINIMUM_IN_SPEC,
+  /** Has a spec from which Berth infers the gangs of the pods below it. */
+  SHAPES_GANG,
+  /** Cannot work without any pod of its minimum, whatever the workload that it creates would tolerate. */
+  NEEDS_ALL_PODS,
   /** Gets its pods only after the phase of Volcano's PodGroup has changed. */
   AWAITS_VOLCANO_PHASE,
   /** Gets no PodGroup of KAI from any controller. */

@@ -7,7 +7,9 @@ import static io.berth.objects.internal.workloads.KindTrait.SCALES;
 import static io.berth.objects.internal.workloads.KindTrait.SESSION;
 import static io.berth.objects.internal.workloads.KindTrait.SUBMITS_JOBS;
 
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.GangSpec.Seat;
 import io.berth.objects.internal.workloads.Operator.Kind;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** All operators that Berth knows. A pod can have the labels of two of them, so each is asked, in the order of the list. Thread-safe. */
 public final class Operators {
@@ -46,6 +50,11 @@ public final class Operators {
   private static final Map<String, Set<KindTrait>> BY_KIND = traitsBy(Kind::name);
   private static final Map<String, Set<KindTrait>> BY_GROUP = traitsBy(Kind::group);
 
+  private static final Map<String, Operator> BY_SHAPING_KIND = ALL.stream()
+      .flatMap(operator -> operator.kinds().stream().filter(kind -> kind.traits().contains(KindTrait.SHAPES_GANG))
+          .map(kind -> Map.entry(kind.name(), operator)))
+      .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
   private Operators() {}
 
   private static Map<String, Set<KindTrait>> traitsBy(Function<Kind, String> key) {
@@ -74,6 +83,44 @@ public final class Operators {
   public static boolean controllerHas(PodInfo pod, KindTrait trait) {
     var controller = OwnerReferences.controllerOf(pod.pod());
     return controller != null && kindHas(String.valueOf(controller.getKind()), trait);
+  }
+
+  /** Returns the kinds whose gangs are inferred, each in the version that its operator writes into owner references. */
+  public static List<ResourceKind<?>> distributedKinds() {
+    return ALL.stream().<ResourceKind<?>>flatMap(operator -> operator.distributedKinds().stream()).toList();
+  }
+
+  /** Reads an object, given as a tree. Returns {@code null} unless its kind {@linkplain KindTrait#SHAPES_GANG shapes a gang}. */
+  public static @Nullable GangSpec gangSpecOf(String kind, Map<?, ?> object) {
+    Operator operator = BY_SHAPING_KIND.get(kind);
+    return operator == null ? null : operator.gangSpecOf(kind, new Fields(object));
+  }
+
+  /** Returns how a workload of this kind gets over a loss, or {@code null} if Berth infers no gang for it. For simulations. */
+  public static GangSpec.@Nullable Loss lossOf(String kind) {
+    if (kindHas(kind, KindTrait.NEEDS_ALL_PODS)) {
+      return GangSpec.Loss.STOPS_WORK;
+    }
+    boolean hasRayCluster = RayPods.ownsKind(kind) && kindHas(kind, MINIMUM_IN_SPEC);
+    GangSpec empty = gangSpecOf(hasRayCluster ? RayPods.CLUSTERS.kind() : kind, Map.of());
+    return empty == null ? null : empty.loss();
+  }
+
+  /** Returns the place of a pod below an object of such a kind, or {@code null} if it is no member. */
+  public static @Nullable Seat seatOf(PodInfo pod, String kind, GangSpec spec) {
+    Operator operator = BY_SHAPING_KIND.get(kind);
+    return operator == null ? null : operator.seatOf(pod, spec);
+  }
+
+  /** Returns the name of the object that shapes the pod's gang, as the pod alone shows it, or the empty string. */
+  public static String workloadNameOf(PodInfo pod) {
+    for (Operator operator : ALL) {
+      String name = operator.workloadNameOf(pod);
+      if (!name.isEmpty()) {
+        return name;
+      }
+    }
+    return "";
   }
 
   static Stream<String> sessionLabels() {

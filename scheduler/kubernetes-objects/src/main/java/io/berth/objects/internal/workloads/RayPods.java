@@ -2,10 +2,14 @@ package io.berth.objects.internal.workloads;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.GangSpec.Loss;
+import io.berth.objects.internal.workloads.GangSpec.Order;
+import io.berth.objects.internal.workloads.GangSpec.Role;
+import io.berth.objects.internal.workloads.GangSpec.Seat;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -37,11 +41,54 @@ public final class RayPods implements Operator {
   RayPods() {}
 
   @Override
+  public List<ResourceKind<?>> distributedKinds() {
+    return List.of(JOBS, Operator.resource(GROUP, "v1", "RayService"), CLUSTERS);
+  }
+
+  @Override
   public List<Kind> kinds() {
     return List.of(
-        Kind.of(GROUP, CLUSTERS.kind(), KindTrait.MINIMUM_IN_SPEC, KindTrait.SESSION, KindTrait.SCALES),
+        Kind.of(GROUP, CLUSTERS.kind(), KindTrait.MINIMUM_IN_SPEC, KindTrait.SHAPES_GANG, KindTrait.SESSION, KindTrait.SCALES),
         Kind.of(GROUP, JOBS.kind(), KindTrait.MINIMUM_IN_SPEC, KindTrait.NO_SCHEDULER_PLUGINS_GROUP),
         Kind.of(GROUP, "RayService", KindTrait.MINIMUM_IN_SPEC, KindTrait.SUBMITS_JOBS, KindTrait.NO_SCHEDULER_PLUGINS_GROUP));
+  }
+
+  /** A RayJob or RayService creates a RayCluster, which is the gang. */
+  @Override
+  public GangSpec gangSpecOf(String kind, Fields object) {
+    Fields spec = object.object("spec");
+    List<Role> roles = new ArrayList<>();
+    if (spec.has("headGroupSpec")) {
+      roles.add(Role.of(HEAD, 1, 1, false, PodTemplate.of(spec.object("headGroupSpec", "template")), Order.AT_ONCE));
+      spec.objects("workerGroupSpecs").forEach(group -> roles.add(workersOf(group, spec.isTrue("enableInTreeAutoscaling"))));
+    }
+    return GangSpec.of(object, roles, Loss.SHRINKS, spec.isTrue("suspend"));
+  }
+
+  /** As in KAI, a group of a fixed size that sets no {@code minReplicas} needs all its replicas. */
+  private static Role workersOf(Fields group, boolean isAutoscaled) {
+    int least = group.count("minReplicas", 0);
+    int wanted = Math.min(group.count("maxReplicas", Integer.MAX_VALUE), Math.max(least, group.count("replicas", 0)));
+    long hosts = group.isTrue("suspend") ? 0 : group.count("numOfHosts", 1);
+    int size = Math.clamp(hosts * wanted, 0, Integer.MAX_VALUE);
+    int minimum = least > 0 || isAutoscaled ? Math.clamp(hosts * least, 0, size) : size;
+    return Role.of(roleOfGroup(group.text("groupName")), size, minimum, false, PodTemplate.of(group.object("template")), Order.AT_ONCE);
+  }
+
+  private static String roleOfGroup(String name) {
+    return "group " + name;
+  }
+
+  @Override
+  public @Nullable Seat seatOf(PodInfo pod, GangSpec spec) {
+    return isHead(pod) ? Seat.of(HEAD, 0, -1) : isWorker(pod) ? Seat.of(roleOfGroup(workerGroupOf(pod)), 0, -1) : null;
+  }
+
+  /** The label may have a shortened name. */
+  @Override
+  public String workloadNameOf(PodInfo pod) {
+    ControllerRef cluster = isInCluster(pod) ? ControllerRef.of(pod) : null;
+    return cluster != null && CLUSTERS.kind().equals(cluster.kind()) ? cluster.name() : "";
   }
 
   @Override
@@ -120,23 +167,19 @@ public final class RayPods implements Operator {
    * has both or neither of {@code jobStatus} and {@code jobDeploymentStatus}: it ignores the former, and applies the latter.
    */
   public static Set<String> rolesDeletedOnSuccess(GenericKubernetesResource job) {
-    return policiesOnSuccess(fieldsOf(job.getAdditionalProperties().get("spec")))
-        .flatMap(policy -> DELETED_ROLES.getOrDefault(String.valueOf(policy), Set.of()).stream()).collect(Collectors.toSet());
+    return policiesOnSuccess(Fields.of(job.getAdditionalProperties().get("spec")))
+        .flatMap(policy -> DELETED_ROLES.getOrDefault(policy, Set.of()).stream()).collect(Collectors.toSet());
   }
 
   /** A {@code deletionStrategy} has either {@code deletionRules}, or {@code onSuccess} and {@code onFailure}. */
-  private static Stream<@Nullable Object> policiesOnSuccess(Map<?, ?> spec) {
-    if (!(spec.get("deletionStrategy") instanceof Map<?, ?> strategy)) {
-      return Objects.equals(spec.get("shutdownAfterJobFinishes"), true) ? Stream.of("DeleteCluster") : Stream.empty();
+  private static Stream<String> policiesOnSuccess(Fields spec) {
+    if (!spec.has("deletionStrategy")) {
+      return spec.isTrue("shutdownAfterJobFinishes") ? Stream.of("DeleteCluster") : Stream.empty();
     }
-    Stream<Map<?, ?>> rules = strategy.get("deletionRules") instanceof List<?> list
-        ? list.stream().<Map<?, ?>>map(RayPods::fieldsOf)
-            .filter(rule -> "SUCCEEDED".equals(fieldsOf(rule.get("condition")).get("jobStatus")))
-        : Stream.of(fieldsOf(strategy.get("onSuccess")));
-    return rules.map(rule -> rule.get("policy"));
-  }
-
-  private static Map<?, ?> fieldsOf(@Nullable Object tree) {
-    return tree instanceof Map<?, ?> fields ? fields : Map.of();
+    Fields strategy = spec.object("deletionStrategy");
+    Stream<Fields> rules = strategy.has("deletionRules")
+        ? strategy.objects("deletionRules").stream().filter(rule -> rule.object("condition").text("jobStatus").equals("SUCCEEDED"))
+        : Stream.of(strategy.object("onSuccess"));
+    return rules.map(rule -> rule.text("policy"));
   }
 }

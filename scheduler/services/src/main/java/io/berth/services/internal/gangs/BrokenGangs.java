@@ -11,6 +11,7 @@ import io.berth.framework.internal.GoDurations;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.objects.internal.StartError;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.LeavingPods;
@@ -45,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
  * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
  * {@linkplain Scaling scaled} is not broken. A {@linkplain StalledJobs stalled} gang is, while a job waits for its
- * room. A stalled single pod is evicted in the same way.
+ * room. A stalled single pod is evicted in the same way. An inferred gang that works below its minimum is broken only if it is stalled, and
+ * none of its members runs.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.
@@ -199,7 +201,12 @@ public final class BrokenGangs {
   }
 
   private List<PodInfo> strandedIn(IndexedGroup gang) {
-    return Stream.concat(gang.stranded().stream(), stalled.stream().flatMap(gangs -> gangs.strandedIn(gang).stream())).distinct().toList();
+    List<PodInfo> ofStall = stalled.map(gangs -> gangs.strandedIn(gang)).orElse(List.of());
+    List<PodInfo> all = Stream.concat(gang.stranded().stream(), ofStall.stream()).distinct().toList();
+    if (all.isEmpty() || !gang.worksBelowMinimum()) {
+      return all;
+    }
+    return ofStall.stream().anyMatch(pod -> StartError.runs(pod.pod())) ? List.of() : ofStall;
   }
 
   private Optional<String> whyStalled(IndexedGroup gang) {

@@ -11,6 +11,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.objects.internal.workloads.GangSpec;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.KubeflowPods;
 import io.berth.services.internal.base.WatchedJobs;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -70,6 +72,8 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   /** The reason with which the gate refuses all members just now, or {@code null}. */
   @Nullable String hold;
   boolean evicted;
+  /** A gang that is declared is taken to need its whole minimum. */
+  GangSpec.Loss loss = GangSpec.Loss.STOPS_WORK;
 
   /** The members of each node that are bound, placed or exist. Each includes the succeeded ones, which are given by leaf. */
   private record Counts(TreeCounts bound, TreeCounts placed, TreeCounts existing, Map<String, Integer> succeeded) {}
@@ -215,6 +219,18 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
 
   boolean isEmpty() {
     return members.isEmpty();
+  }
+
+  /** Returns any member, which may have ended. */
+  public Optional<PodInfo> anyMember() {
+    return members.values().stream().findFirst().map(member -> member.pod);
+  }
+
+  /** Returns whether one {@linkplain Waves wave} has both bound and pending members. */
+  public boolean hasPartlyBoundWave() {
+    Set<Waves.@Nullable Stage> bound = new HashSet<>();
+    members.values().stream().filter(member -> member.phase == Member.Phase.BOUND).forEach(member -> bound.add(member.part.stage()));
+    return members.values().stream().anyMatch(member -> member.phase == Member.Phase.PENDING && bound.contains(member.part.stage()));
   }
 
   Member member(PodInfo pod) {
@@ -399,6 +415,15 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     return members.values().stream().anyMatch(member -> member.isPlaced() && restartsWithout(member.pod, true));
   }
 
+  /** Returns whether the remaining members may still be of use while the gang lacks its minimum. */
+  boolean worksBelowMinimum() {
+    return switch (loss) {
+      case STOPS_WORK -> false;
+      case DEPENDS_ON_JOB -> !restartsWhole();
+      case LEFT_TO_OPERATOR, SHRINKS -> true;
+    };
+  }
+
   boolean hasQuorum() {
     return hasQuorum(root);
   }
@@ -474,9 +499,14 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
         .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node) + causeOfShortage(pod)).orElse(null);
   }
 
+  /** Returns whether the gang follows from a workload's spec, so that it awaits no pod that only its start would bring. */
+  public boolean isInferred() {
+    return members.values().stream().limit(1).anyMatch(member -> member.part.stage() != null);
+  }
+
   private String causeOfShortage(PodInfo pod) {
     String stuck = stuckMembers();
-    if (!stuck.isEmpty()) {
+    if (!stuck.isEmpty() || isInferred()) {
       return stuck;
     }
     return lacksOnlyMpiLauncher(pod) ? KubeflowPods.LAUNCHER_NOTE : awaitedStart(pod);
@@ -491,7 +521,7 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   /** Returns an addition to a reason if a JobSet may create the missing pods only after this member has started, or the empty string. */
   public String awaitedStart(PodInfo pod) {
     List<PodGroupInfo> path = pathOf(pod);
-    if (path.isEmpty() || !JobSetPods.isMember(pod) || count(Member.Phase.LEAVING) > 0) {
+    if (path.isEmpty() || isInferred() || !JobSetPods.isMember(pod) || count(Member.Phase.LEAVING) > 0) {
       return "";
     }
     if (JobSetPods.hasExclusiveTopology(pod) && !hasQuorum(path.get(path.size() - 1))) {

@@ -21,6 +21,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.SetMaps;
+import io.berth.objects.internal.workloads.GangSpec;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
@@ -709,7 +710,9 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   private void join(Member member, PodGroupSource source, PodGroupSource.Resolution.Member found) {
-    member.part = Subdivisions.Part.of(member.pod, found.leaf(), source);
+    InferringSource.Inference inferred = source instanceof InferringSource inferring ? inferring.inferenceOf(member.pod) : null;
+    Waves.Stage stage = inferred == null ? null : new Waves.Stage(inferred.neededRoles(), member.succeeded);
+    member.part = Subdivisions.Part.of(member.pod, found.leaf(), source, stage);
     if (!member.hasArrived && awaitsSiblings(member, idOf(source, found), found.root())) {
       return;
     }
@@ -717,6 +720,7 @@ public final class PodGroupIndex implements PodGroups {
     IndexedGroup group = groups.computeIfAbsent(idOf(source, found), id -> newGroup(id, source, found.root(), pasts.remove(id)));
     wakeUps.changing(group);
     touched.add(group);
+    group.loss = inferred == null ? GangSpec.Loss.STOPS_WORK : inferred.loss();
     if (group.declare(found.root())) {
       updateTree(group);
     }

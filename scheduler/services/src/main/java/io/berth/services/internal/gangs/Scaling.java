@@ -1,7 +1,10 @@
 package io.berth.services.internal.gangs;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.objects.internal.workloads.GangSpec;
 import io.berth.objects.internal.workloads.KindTrait;
 import io.berth.objects.internal.workloads.Operators;
 import io.berth.objects.internal.workloads.RayPods;
@@ -15,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, KubeRay writes a minimum of four for a head and three workers, and never lowers it. The autoscaler deletes two workers.
  * Five seconds after they have gone, the gang needs two pods. When a worker is added, it needs three, and so on up to four.
+ *
+ * <p>The inferred gang of a Ray cluster needs its whole minimum only to start. Afterwards it needs its head, the workers that run, and one
+ * further replica at a time. Otherwise one worker that finds no node would keep all other replacements pending.
  */
 final class Scaling {
   private static final Duration TIME_TO_REPLACE = Duration.ofSeconds(5);
@@ -38,6 +45,8 @@ final class Scaling {
   private final Set<String> intact = new HashSet<>();
   /** The minimums that are below the declared ones, by label. */
   private final Map<String, Integer> lowered = new HashMap<>();
+  /** For a gang that {@linkplain GangSpec.Loss#SHRINKS shrinks} and lacks members: the placed ones, by the label of each subgroup. */
+  private Map<String, Integer> remaining = Map.of();
   private @Nullable Deletions deletions;
   private boolean hasLostAny;
 
@@ -117,6 +126,7 @@ final class Scaling {
 
   /** Follows the group's changes, and returns when it must be called again at the latest, or {@link Instant#MAX}. */
   Instant review(Instant now) {
+    remaining = group.loss == GangSpec.Loss.SHRINKS && group.count(Member.Phase.BOUND) > 0 ? remainingIfShort() : Map.of();
     if (group.count(Member.Phase.BOUND) + group.count(Member.Phase.ASSUMED) == 0) { // the next start needs the whole declared minimum
       intact.clear();
       lowered.clear();
@@ -127,12 +137,33 @@ final class Scaling {
     intact.retainAll(labels); // a later replica may get the name of a deleted one
     lowered.keySet().retainAll(labels);
     group.root().tree().filter(group::hasBoundMinimum).forEach(node -> intact.add(node.toString()));
+    if (group.loss == GangSpec.Loss.SHRINKS) { // its minimum follows the spec, so no deletion needs to be explained
+      deletions = null;
+      return Instant.MAX;
+    }
     Set<String> shrunk = deletions == null ? shrunkWithoutLoss() : Set.of();
     if (!shrunk.isEmpty()) {
       deletions = new Deletions(shrunk, group.size() + 1);
       deletions.goneByUid.put("", now);
     }
     return deletions == null ? Instant.MAX : decide(deletions, now);
+  }
+
+  private Map<String, Integer> remainingIfShort() {
+    List<PodGroupInfo> subgroups = group.root().children();
+    boolean isShort = subgroups.stream()
+        .anyMatch(node -> node.count(group::placedIn) < requireNonNullElse(group.asDeclared(node), node).minPods());
+    return isShort ? subgroups.stream().collect(Collectors.toMap(PodGroupInfo::toString, node -> node.count(group::placedIn))) : Map.of();
+  }
+
+  /** Returns the tree that needs its first subgroup, the {@link #remaining} members of the others, and the smallest missing replica. */
+  private PodGroupInfo shrink(PodGroupInfo root) {
+    ToIntFunction<PodGroupInfo> kept = node -> Math.min(node.minPods(), remaining.getOrDefault(node.toString(), 0));
+    int replica = root.children().stream().filter(node -> kept.applyAsInt(node) < node.minPods())
+        .mapToInt(node -> node.children().stream().mapToInt(PodGroupInfo::minPods).max().orElse(1)).min().orElse(0);
+    List<PodGroupInfo> subgroups = root.children().stream()
+        .map(node -> node.equals(root.children().getFirst()) ? node : Waves.copyOf(node, kept.applyAsInt(node), node.children())).toList();
+    return Waves.copyOf(root, root.children().stream().mapToInt(kept).sum() + replica, subgroups);
   }
 
   /**
@@ -174,11 +205,14 @@ final class Scaling {
   }
 
   boolean hasLowered() {
-    return !lowered.isEmpty();
+    return !lowered.isEmpty() || !remaining.isEmpty();
   }
 
   /** Returns the tree with the lowered minimums. They grow with the members, until they are the declared ones again. */
   PodGroupInfo lower(PodGroupInfo node) {
+    if (!remaining.isEmpty()) {
+      return shrink(node);
+    }
     if (lowered.isEmpty()) {
       return node;
     }
@@ -186,8 +220,6 @@ final class Scaling {
       int after = Math.max(before, node.count(group::existingIn));
       return after < node.minPods() ? after : null;
     });
-    return PodGroupInfo.builder(node.kind(), node.name()).minPods(minimum == null ? node.minPods() : minimum)
-        .children(node.children().stream().map(this::lower).toList(), node.minChildren())
-        .topology(node.requiredKeys(), node.preferredKeys()).disruptionMode(node.disruptionMode()).build();
+    return Waves.copyOf(node, minimum == null ? node.minPods() : minimum, node.children().stream().map(this::lower).toList());
   }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subgroups of one gang that only the labels of its members show. The tree that its source has declared is divided in three ways:
@@ -23,6 +24,8 @@ import java.util.stream.Collectors;
  *   <li>If a gang without subgroups is divided, Ray's <em>head</em> gets one, so that it is no spare member.
  * </ul>
  *
+ * <p>Before that, the tree of an inferred gang gets the minimums that its {@link Waves} have at present.
+ *
  * <p>For example, a worker group needs two pods, and has six in three replicas. Its leaf becomes a node that still needs two pods, with
  * three children that need two each. A reclaim of one node then takes one replica, and the next replica starts only if both hosts fit.
  */
@@ -30,6 +33,7 @@ final class Subdivisions {
   private final Map<Part, Count> counts = new HashMap<>();
   /** The labels of the leaves that the last division has made. */
   private final Map<Part, String> leaves = new HashMap<>();
+  private final Waves waves = new Waves();
   private boolean isOutdated;
   private boolean isByCluster;
 
@@ -37,14 +41,15 @@ final class Subdivisions {
    * The members of a declared leaf that always stay in one leaf. The texts are empty if the pods have no such label.
    *
    * @param size the declared size of the replica, or 0 if it needs all its pods
+   * @param stage {@code null} unless the gang is inferred
    */
-  record Part(String leaf, String cluster, boolean isHead, String replica, int size) {
-    static final Part NONE = new Part("", "", false, "", 0);
+  record Part(String leaf, String cluster, boolean isHead, String replica, int size, Waves.@Nullable Stage stage) {
+    static final Part NONE = new Part("", "", false, "", 0, null);
 
-    static Part of(PodInfo pod, PodGroupInfo leaf, PodGroupSource source) {
+    static Part of(PodInfo pod, PodGroupInfo leaf, PodGroupSource source, Waves.@Nullable Stage stage) {
       Optional<ReplicaSource.Replica> declared = source instanceof ReplicaSource replicas ? replicas.replicaOf(pod) : Optional.empty();
       ReplicaSource.Replica replica = declared.orElseGet(() -> new ReplicaSource.Replica(RayPods.replicaOf(pod), 0));
-      return new Part(leaf.toString(), RayPods.clusterOf(pod), RayPods.isHead(pod), replica.name(), replica.size());
+      return new Part(leaf.toString(), RayPods.clusterOf(pod), RayPods.isHead(pod), replica.name(), replica.size(), stage);
     }
   }
 
@@ -59,6 +64,9 @@ final class Subdivisions {
     count.now += difference;
     boolean mayShapeTree = !part.cluster.isEmpty() || !part.replica.isEmpty() || hasDivided();
     isOutdated |= mayShapeTree && (count.now == 0 || count.now > count.most);
+    if (part.stage != null) {
+      isOutdated |= waves.tally(part.leaf, part.stage, difference);
+    }
     count.most = Math.max(count.most, count.now);
   }
 
@@ -84,7 +92,8 @@ final class Subdivisions {
   }
 
   /** Returns the tree for the present members. A group in the format of Kubernetes stays as upstream has it. */
-  PodGroupInfo divide(PodGroupInfo declared) {
+  PodGroupInfo divide(PodGroupInfo ofSource) {
+    PodGroupInfo declared = waves.apply(ofSource);
     isOutdated = false;
     leaves.clear();
     counts.values().removeIf(count -> count.now == 0);

@@ -59,7 +59,7 @@ public final class SimulatedGangs implements SimulationFeature {
   @Override
   public Profile adapt(Profile profile) {
     Profile.Builder builder = profile.toBuilder();
-    List<GangFormat> formats = Stream.of(GangFormat.values()).filter(format -> builder.isEnabled(format.plugin())).toList();
+    List<GangFormat> formats = GangFormat.DECLARED.stream().filter(format -> builder.isEnabled(format.plugin())).toList();
     Set<GangFormat> awaiting = EnumSet.noneOf(GangFormat.class);
     var setup = new GangGaps.Setup(formats, awaiting, builder.isEnabled(QueueCapacity.NAME));
     setups.put(profile.schedulerName(), setup);
@@ -177,8 +177,8 @@ public final class SimulatedGangs implements SimulationFeature {
       if (meta.getOwnerReferences().isEmpty()
           || workloads.add(List.of(meta.getNamespace(), meta.getOwnerReferences(), groupNamedBy(pod)))) {
         gaps.check(pod, owners.apply(pod));
-        of(pod).filter(group -> group instanceof IndexedGroup indexed && indexed.sourceName().equals(WorkloadGangs.NAME))
-            .ifPresent(group -> gaps.checkRuledGang(pod, owners.apply(pod), group.root().kind()));
+        of(pod).filter(group -> group instanceof IndexedGroup indexed && indexed.sourceName().equals(WorkloadGangs.NAME)
+            && !indexed.isInferred()).ifPresent(group -> gaps.checkRuledGang(pod, owners.apply(pod), group.root().kind()));
       }
     }
     ignored.forEach(gaps::repeat);

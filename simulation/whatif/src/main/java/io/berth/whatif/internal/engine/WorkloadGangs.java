@@ -7,18 +7,28 @@ import io.berth.framework.Handle;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.GangSpec.Loss;
 import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.KindTrait;
 import io.berth.objects.internal.workloads.Operators;
+import io.berth.objects.internal.workloads.RayPods;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.formats.JobSetSplits;
 import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.queues.JobRules;
+import io.berth.services.internal.base.GroupWarnings;
+import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.gangs.InferringSource;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.GangFormat;
 import io.berth.whatif.internal.workload.Workloads;
@@ -28,10 +38,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -39,7 +51,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The source for the minimums of workload rules, which the Deployments that stand for a custom object carry as annotations. */
-final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventSink<Deployment>, BuiltInPlugin {
+final class WorkloadGangs implements PodGroupSource, InferringSource, LifecycleExtensions, EventSink<Deployment>, BuiltInPlugin {
   static final String NAME = "WorkloadRules";
 
   /** A pod with one of these names a PodGroup, which then decides. */
@@ -57,6 +69,10 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   private final Map<String, Seat> seatsByUid = new LinkedHashMap<>();
   /** The links that were asked for before the Deployments were listed. */
   private final Set<String> early = new TreeSet<>();
+  private final RuledRoles roles;
+  private final Optional<JobSetSplits> splits;
+  /** The JobSets whose Jobs are gangs of their own, as {@link #objectOf} names them. */
+  private final Set<String> split = new HashSet<>();
   private boolean synced;
 
   /** A pod's place in the list of {@link #sizes}. */
@@ -66,6 +82,8 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     this.handle = handle;
     this.setup = setup;
     topologies = setup.formats().contains(GangFormat.KAI) ? handle.lister(SpecObject.KaiTopology.KIND) : null;
+    roles = new RuledRoles(handle, this::minimum, this::labelOf);
+    splits = setup.hasQueues() ? Optional.of(new JobSetSplits(handle, this::split)) : Optional.empty();
     handle.informer(ResourceKind.PODS).addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(Pod pod) {}
@@ -80,6 +98,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
       @Override
       public void onDelete(Pod pod, boolean finalStateUnknown) {
         leave(pod);
+        roles.forget(pod);
       }
     });
   }
@@ -93,6 +112,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   @Override
   public void start() {
     handle.watch(ResourceKind.of(Deployment.class).all(), this);
+    splits.ifPresent(JobSetSplits::reviewAll);
   }
 
   @Override
@@ -160,7 +180,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
       return new Resolution.Blocked("waiting for the pod's workload");
     }
     Deployment own = byLink.get(groupKeyOf(pod));
-    if (own == null) {
+    if (own == null || optsOut(own)) {
       return Resolution.NONE;
     }
     String deadlock = ofPods(own).get(formatOf(own).keyOf(CustomWorkloads.NEVER_STARTS));
@@ -175,13 +195,66 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
       return Resolution.NONE;
     }
     int gang = first < 0 ? -1 : first + seatOf(pod, minimum(own));
-    List<Deployment> parts =
-        requireNonNull(byObject.get(objectOf(own))).values().stream().filter(part -> part.equals(own) || isIn(part, gang))
-            .sorted(Comparator.comparing(this::isLaterJob).thenComparing(part -> part.getMetadata().getName())).toList();
+    if (isByJob(own)) {
+      return roles.inJob(pod, own);
+    }
+    List<Deployment> parts = requireNonNull(byObject.get(objectOf(own))).values().stream()
+        .filter(part -> part.equals(own) || (isIn(part, gang) && !isByJob(part)))
+        .sorted(Comparator.comparing(this::rankOf).thenComparing(part -> part.getMetadata().getName())).toList();
+    if (readsSegments(own) && parts.stream().anyMatch(RuledRoles::asksForSegments)) {
+      return roles.inSegments(pod, own, parts, root(own, gang));
+    }
+    boolean isWholeObject = requireNonNull(byObject.get(objectOf(own))).values().stream().noneMatch(this::isByJob);
     int needed = (int) parts.stream().filter(part -> !isLaterJob(part)).count();
-    PodGroupInfo.Builder root = root(own, gang).minPods(inFormat(own, CustomWorkloads.TOTAL_MINIMUM))
+    PodGroupInfo.Builder root = root(own, gang).minPods(isWholeObject ? inFormat(own, CustomWorkloads.TOTAL_MINIMUM) : 0)
         .children(parts.stream().map(this::leaf).toList(), Math.max(1, needed));
     return memberOf(root.build(), leaf(own));
+  }
+
+  private boolean optsOut(Deployment part) {
+    return declaredFormatOf(part) == GangFormat.KAI && annotation(part, CustomWorkloads.ANNOTATED_MINIMUM, "").isEmpty()
+        && "true".equals(annotation(part, AnnotationKeys.SKIP_POD_GROUPER, ofPods(part).getOrDefault(AnnotationKeys.SKIP_POD_GROUPER, "")));
+  }
+
+  /** The scheduler expects Ray's head to be the first subgroup of an inferred gang. */
+  private int rankOf(Deployment part) {
+    boolean isHead = formatOf(part) == GangFormat.INFERRED && RayPods.marksHead(Workloads.template(part).getMetadata().getLabels());
+    return isHead ? 0 : isLaterJob(part) ? 2 : 1;
+  }
+
+  private boolean isByJob(Deployment part) {
+    return formatOf(part) == GangFormat.INFERRED && (split.contains(objectOf(part)) || RuledRoles.hasJobMinimum(part));
+  }
+
+  private boolean readsSegments(Deployment part) {
+    return formatOf(part) == GangFormat.INFERRED || (formatOf(part) == GangFormat.KAI && setup.awaitingOperators().contains(GangFormat.KAI));
+  }
+
+  @Override
+  public @Nullable Inference inferenceOf(PodInfo member) {
+    Deployment own = byLink.get(groupKeyOf(member));
+    if (own == null || formatOf(own) != GangFormat.INFERRED || RuledRoles.hasJobMinimum(own)) {
+      return null;
+    }
+    return new Inference(Set.of(), isByJob(own) ? Loss.LEFT_TO_OPERATOR : requireNonNull(Operators.lossOf(kindOf(own))));
+  }
+
+  @Override
+  public void membersChanged(PodGroupState group) {
+    if (group instanceof IndexedGroup gang && gang.root().kind().equals(JobSetPods.KIND)) {
+      Deployment own = gang.anyMember().map(pod -> byLink.get(groupKeyOf(pod))).orElse(null);
+      boolean maySplit = own != null && gang.isInferred()
+          && requireNonNull(byObject.get(objectOf(own))).values().stream().mapToInt(RuledRoles::jobsOf).sum() > 1;
+      splits.ifPresent(maySplit ? rule -> rule.follow(gang) : rule -> rule.forget(gang));
+    }
+  }
+
+  private void split(PodInfo member, String warning) {
+    Deployment own = byLink.get(groupKeyOf(member));
+    if (own != null && split.add(objectOf(own))) {
+      new GroupWarnings(handle).warn(ObjectRef.of(ResourceKind.of(Deployment.class), own), warning);
+      set(own, true);
+    }
   }
 
   /** A Job that its JobSet creates only after others have started is no part of the minimum. In KAI's format it still starts whole. */
@@ -240,6 +313,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   private void leave(Pod pod) {
+    roles.release(pod);
     Seat seat = seatsByUid.remove(pod.getMetadata().getUid());
     if (seat != null) {
       List<Integer> taken = requireNonNull(sizes.get(seat.link));
@@ -282,7 +356,20 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     return number(deployment, formatOf(deployment).keyOf(key), number(deployment, key, 0));
   }
 
-  private GangFormat formatOf(Deployment deployment) {
+  private GangFormat formatOf(Deployment part) {
+    GangFormat declared = declaredFormatOf(part);
+    boolean isInferred = declared == GangFormat.KAI && !setup.awaitingOperators().contains(declared)
+        && annotation(part, CustomWorkloads.ANNOTATED_MINIMUM, "").isEmpty() && Operators.lossOf(kindOf(part)) != null && hasQueue(part);
+    return isInferred ? GangFormat.INFERRED : declared;
+  }
+
+  private boolean hasQueue(Deployment part) {
+    JobRules rules = SchedulerQueues.of(handle).accounting().rules();
+    return !rules.defaultQueue(handle.profileName()).isEmpty() || Stream.of(part.getMetadata(), Workloads.template(part).getMetadata())
+        .anyMatch(meta -> meta.getLabels().containsKey(rules.queueLabel()) || meta.getLabels().containsKey("project"));
+  }
+
+  private GangFormat declaredFormatOf(Deployment deployment) {
     return GangFormat.of(kindOf(deployment), handle.profileName(), setup.formats());
   }
 

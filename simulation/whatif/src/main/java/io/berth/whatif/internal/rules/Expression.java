@@ -14,11 +14,13 @@ import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelRuntime;
+import io.berth.objects.internal.workloads.Operators;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -135,6 +137,7 @@ final class Expression {
     private static final String EXCLUSIVE = "exclusiveTopology";
     private static final String INDEXES = "indexes";
     private static final String MERGED = "merged";
+    private static final String MINIMUM = "gangMinimum";
     private static final int MAX_INDEXES = 10_000;
     private static final Pattern JVM_SIZE = Pattern.compile("(\\d{1,9})(?:([kmgt])b?)?");
 
@@ -160,12 +163,22 @@ final class Expression {
             INDEXES, CelOverloadDecl.newGlobalOverload(INDEXES, ListType.create(SimpleType.INT), SimpleType.INT)))
         .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
             MERGED, CelOverloadDecl.newGlobalOverload(MERGED, SimpleType.DYN, ListType.create(SimpleType.DYN))))
+        .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+            MINIMUM, CelOverloadDecl.newGlobalOverload(MINIMUM, SimpleType.INT, SimpleType.STRING, SimpleType.DYN, SimpleType.STRING)))
+        .addFunctionBindings(CelFunctionBinding.from(MINIMUM, List.of(String.class, Map.class, String.class),
+            args -> gangMinimum((String) args[0], args[1], (String) args[2])))
         .addFunctionBindings(CelFunctionBinding.from(MERGED, List.class, Environment::merged))
         .addFunctionBindings(CelFunctionBinding.from(INDEXES, Long.class, Environment::indexes))
         .addFunctionBindings(CelFunctionBinding.from(EXCLUSIVE, List.of(String.class, String.class, String.class),
             args -> Overlays.exclusiveTopology((String) args[0], (String) args[1], (String) args[2])))
         .addFunctionBindings(CelFunctionBinding.from(MEBIBYTES, String.class, Environment::mebibytes))
         .build();
+
+    /** Returns the number of a role's pods that the scheduler would require of a workload with this spec. */
+    private static long gangMinimum(String kind, Object spec, String role) {
+      return Optional.ofNullable(Operators.gangSpecOf(kind, Map.of("spec", spec))).flatMap(gang -> gang.role(role))
+          .map(found -> (long) found.copies() * found.minimum()).orElse(0L);
+    }
 
     private static Map<?, ?> merged(List<?> objects) throws CelEvaluationException {
       Map<?, ?> merged = Map.of();

@@ -13,7 +13,12 @@ import java.util.List;
 public enum GangFormat {
   KAI("kai", KaiPodGroups.NAME, KindTrait.NO_KAI_GROUP),
   VOLCANO("volcano", VolcanoPodGroups.NAME, KindTrait.NO_VOLCANO_GROUP),
-  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME, KindTrait.NO_SCHEDULER_PLUGINS_GROUP);
+  SCHEDULER_PLUGINS("scheduler-plugins", SchedulerPluginsPodGroups.NAME, KindTrait.NO_SCHEDULER_PLUGINS_GROUP),
+  /** No controller declares the gang, and the scheduler infers it from the spec. */
+  INFERRED("inferred", KaiPodGroups.NAME, KindTrait.NO_KAI_GROUP);
+
+  /** The formats that a plugin reads from PodGroups. */
+  public static final List<GangFormat> DECLARED = List.of(KAI, VOLCANO, SCHEDULER_PLUGINS);
 
   private final String word;
   private final String plugin;
@@ -43,7 +48,7 @@ public enum GangFormat {
   /** Returns the scheduler name that KubeRay writes into its pods when it declares its gangs in this format. */
   public String schedulerOfKubeRay() {
     return switch (this) {
-      case KAI -> "kai-scheduler";
+      case KAI, INFERRED -> "kai-scheduler";
       case VOLCANO -> "volcano";
       case SCHEDULER_PLUGINS -> "scheduler-plugins-scheduler";
     };

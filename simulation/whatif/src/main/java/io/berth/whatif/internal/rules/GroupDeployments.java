@@ -39,7 +39,10 @@ final class GroupDeployments {
 
   /** The field beside a template's metadata in which a rule gives the annotations of the Job that would own the pods. */
   private static final String JOB_ANNOTATIONS = "berth.io/job-annotations";
-  private static final Pattern TOPOLOGY_KEY = Pattern.compile("kai\\.scheduler/topo[\\w.-]*\\w|[a-z.]+/topology-\\w+-placement");
+  /** A like field with annotations for the Deployment, which shape the gang. In the template they would change the names of the pods. */
+  private static final String GANG_ANNOTATIONS = "berth.io/gang-annotations";
+  private static final Pattern TOPOLOGY_KEY =
+      Pattern.compile("kai\\.scheduler/(topo|segment-|skip-podg)[\\w.-]*\\w|[a-z.]+/topology-\\w+-placement");
 
   private final Inventory cluster;
 
@@ -86,6 +89,9 @@ final class GroupDeployments {
     if (template.remove(JOB_ANNOTATIONS) instanceof Map<?, ?> ofJob) {
       addForChecks(ofJob, ofJob.containsKey(AnnotationKeys.TOPOLOGY), annotations);
     }
+    if (template.remove(GANG_ANNOTATIONS) instanceof Map<?, ?> ofGang) {
+      ofGang.forEach((key, value) -> annotations.put(key.toString(), String.valueOf(value)));
+    }
     Map<String, Object> tree = new TreeMap<>(Map.of(
         "apiVersion", "apps/v1",
         "kind", "Deployment",
@@ -104,8 +110,9 @@ final class GroupDeployments {
   }
 
   /**
-   * Adds the topology annotations that have no effect, so that the scheduler warns of them as it does for a Job. The Topology's name gets
-   * another key, because under KAI's key it would make each Deployment a gang of its own.
+   * Adds the annotations for segments and for opting out. Also adds the topology annotations that have no effect, so that the scheduler
+   * warns of them as it does for a Job. The Topology's name gets another key, because under KAI's key it would make each Deployment a gang
+   * of its own.
    */
   private static void addForChecks(Map<?, ?> given, boolean placementsAreRead, Map<String, String> annotations) {
     given.forEach((key, value) -> {

@@ -1,5 +1,6 @@
 # The pods that operators create for their custom objects. docs/reference/simulation.md describes the format.
 # The annotations berth.io/... of the overlays are internal; OperatorPods, OperatorReactions, CustomWorkloads and WorkloadGangs explain them.
+# gangMinimum is the scheduler's reading of a spec. The format `inferred` needs all waves at once, since the first waits for their room.
 rules:
 # Operators that leave running pods alone when their template changes have the strategy Recreate, which is what their users do.
 - group: ray.io
@@ -50,11 +51,11 @@ rules:
     replicas: |
       item.?suspend.orValue(false) || vars.?workersAreDeleted.orValue(false) ? 0 : item.?numOfHosts.orValue(1)
         * math.least(item.?maxReplicas.orValue(2147483647), math.greatest(item.?minReplicas.orValue(0), item.?replicas.orValue(0)))
-    # With autoscaling, KAI and KubeRay's PodGroup for Volcano take minReplicas. KAI does so also without it, unless that number is 0.
+    # KubeRay's own PodGroups count all replicas, except for Volcano's with autoscaling.
     minimum: |
-      format == 'scheduler-plugins' && !metadata.?labels['ray.io/gang-scheduling-enabled'].hasValue() ? 0 :
-      format == 'kai' && item.?minReplicas.orValue(0) > 0 || format != 'scheduler-plugins' && vars.cluster.?enableInTreeAutoscaling.orValue(false)
-        ? item.?numOfHosts.orValue(1) * item.?minReplicas.orValue(0) : 2147483647
+      format == 'scheduler-plugins' ? (metadata.?labels['ray.io/gang-scheduling-enabled'].hasValue() ? 2147483647 : 0)
+        : format == 'volcano' && !vars.cluster.?enableInTreeAutoscaling.orValue(false) ? 2147483647
+        : gangMinimum('RayCluster', vars.cluster, 'group ' + item.groupName)
     labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
     strategy: vars.strategy
     autoscaled: "!('replicas' in item) || vars.?generated.orValue(false) && vars.cluster.?enableInTreeAutoscaling.orValue(false)"
@@ -137,14 +138,12 @@ rules:
     forEach: vars.roles.map(role, role)
     name: item
     replicas: "vars.roles[item].?replicas.orValue(item == 'Worker' ? vars.workers : 1)"
-    # A smaller minimum spares workers only. A launcher that waits for the workers is no part of the gang.
+    # A launcher that waits for the workers is no part of a declared gang.
     # Workers count for kai.scheduler/batch-min-member, so with it their minimum is never 0.
     minimum: |
-      cel.bind(least, spec.?runPolicy.schedulingPolicy.minAvailable.or(spec.?elasticPolicy.minReplicas),
-      cel.bind(others, vars.roles.filter(role, role != 'Worker' && spec.?launcherCreationPolicy.orValue('') != 'WaitForWorkersReady'),
-      cel.bind(fewest, format == 'kai' && metadata.?annotations['kai.scheduler/batch-min-member'].hasValue() ? 1 : 0,
-        item != 'Worker' ? (item in others ? 2147483647 : 0)
-          : least.optMap(total, math.greatest(fewest, total - size(others))).orValue(2147483647))))
+      item != 'Worker' ? (format != 'inferred' && spec.?launcherCreationPolicy.orValue('') == 'WaitForWorkersReady' ? 0 : 2147483647)
+        : math.greatest(format == 'kai' && metadata.?annotations['kai.scheduler/batch-min-member'].hasValue() ? 1 : 0,
+          gangMinimum(has(spec.mpiReplicaSpecs) ? 'MPIJob' : 'PyTorchJob', spec, 'worker'))
     labels: "{'training.kubeflow.org/job-name': metadata.name, 'training.kubeflow.org/' + vars.label: item.lowerAscii()}"
     strategy: &recreate "{'type': 'Recreate'}"
     autoscaled: item == 'Worker' && size(spec.?elasticPolicy.metrics.orValue([])) > 0
@@ -202,11 +201,11 @@ rules:
         .flatten()
     name: item.name
     replicas: item.jobs * math.least(item.job.template.spec.?parallelism.orValue(1), item.job.template.spec.?completions.orValue(2147483647))
-    # Jobs that wait until others are ready are no part of the gang.
+    # Jobs that wait until others are ready are no part of a declared gang.
     minimum: &job-minimum |
-      item.job.?dependsOn.orValue([]).exists(d, d.status == 'Ready')
-        || vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder' && item.job.name != vars.jobs[0].name ? 0
-        : format != 'kai' ? 2147483647 : item.job.template.?metadata.annotations['kai.scheduler/batch-min-member']
+      format != 'inferred' && (item.job.?dependsOn.orValue([]).exists(d, d.status == 'Ready')
+        || vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder' && item.job.name != vars.jobs[0].name) ? 0
+        : !(format in ['kai', 'inferred']) ? 2147483647 : item.job.template.?metadata.annotations['kai.scheduler/batch-min-member']
           .optMap(least, int(least) * item.?jobs.orValue(1)).orValue(2147483647)
     labels: |
       {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
@@ -224,6 +223,8 @@ rules:
       cel.bind(marks, {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
           'jobset.sigs.k8s.io/restart-attempt': string(vars.restarts)},
         [{'metadata': {'labels': marks, 'annotations': marks}, 'berth.io/job-annotations': given},
+          {'berth.io/gang-annotations': {?'berth.io/job-minimum': given[?'kai.scheduler/batch-min-member'],
+            ?'berth.io/jobs': item.?jobs.or(item.job.?replicas).optMap(jobs, string(dyn(jobs)))}},
           {'spec': {'restartPolicy': item.job.template.spec.template.spec.?restartPolicy.orValue('OnFailure')}},
           {'spec': {?'activeDeadlineSeconds': item.job.template.spec.?activeDeadlineSeconds}},
           {'metadata': {'annotations': {?exclusive: given[?exclusive].or(vars.annotations[?exclusive])}}},
@@ -378,6 +379,9 @@ rules:
           type(limit) == int ? dyn(limit * item.size) : limit))}
     template: "item.role == 'leader' && has(vars.group.leaderTemplate) ? vars.group.leaderTemplate : vars.group.workerTemplate"
     overlays:
+    - |
+      {'berth.io/gang-annotations': {?'berth.io/segment-size': vars.group.?subGroupPolicy.subGroupSize.optMap(size, string(dyn(size))),
+        ?'berth.io/segment-policy': vars.group.?subGroupPolicy.subGroupPolicyType}}
     - |
       vars.group.?volumeClaimTemplates.orValue([]).map(claim,
         {'spec': {'volumes': [{'name': claim.metadata.name, 'ephemeral': {'volumeClaimTemplate': {'spec': claim.spec}}}]}})

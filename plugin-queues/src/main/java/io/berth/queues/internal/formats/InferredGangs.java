@@ -1,0 +1,309 @@
+package io.berth.queues.internal.formats;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.PodGroupSource.Resolution;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
+import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.objects.internal.workloads.GangSpec;
+import io.berth.objects.internal.workloads.GangSpec.Loss;
+import io.berth.objects.internal.workloads.GangSpec.Seat;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.KindTrait;
+import io.berth.objects.internal.workloads.Operators;
+import io.berth.objects.internal.workloads.RayPods;
+import io.berth.queues.internal.accounting.Batch;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.OwnerRef;
+import io.berth.resize.queues.PodJob;
+import io.berth.services.internal.base.FitCheckLink;
+import io.berth.services.internal.base.GroupWarnings;
+import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.gangs.InferringSource.Inference;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gangs that follow from the specs of distributed jobs in queues, for one profile. A pod's {@link Workload} is its nearest owner that
+ * {@linkplain KindTrait#SHAPES_GANG shapes a gang}: for a TrainJob the JobSet, and for a RayJob or RayService each RayCluster.
+ *
+ * <p>Pods and specs come by different watches. So a pod waits while its workload's spec is unknown, is suspended, or has no such pod.
+ * Otherwise the first pods of a job, or of a larger version of it, would be bound one by one.
+ */
+public final class InferredGangs {
+  private static final Answer NONE = new Answer.None();
+
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final JobSets jobSets;
+  private final BiPredicate<PodInfo, PodJob> mayInfer;
+  private final InferredTree.Topologies topologies;
+  private final Consumer<PodInfo> regroup;
+  private final WorkloadSpecs specs;
+  private final MinResources minResources;
+  private final JobSetSplits splits;
+  private final GroupWarnings warnings;
+  private final FitCheckLink fitCheck;
+  /** The pods of each {@code namespace/name} of a workload. The next maps have the same keys, and last as long as the pods. */
+  private final Usage<String> pods;
+  private final Map<String, Map<OwnerRef, Workload>> workloads = new HashMap<>();
+  private final Map<String, Set<OwnerRef>> split = new HashMap<>();
+  private final Batch emptied;
+
+  private sealed interface Answer {
+    record None() implements Answer {}
+
+    record Waits(OwnerRef workload, String reason) implements Answer {}
+
+    record Member(Workload workload, InferredTree tree, PodGroupInfo leaf, Loss loss) implements Answer {}
+  }
+
+  /**
+   * Creates the gangs of the handle's profile.
+   *
+   * @param mayInfer whether no declaration of a gang comes first
+   * @param regroup is called with each pod that may have another answer now
+   */
+  public InferredGangs(Handle handle, SchedulerQueues queues, JobSets jobSets, BiPredicate<PodInfo, PodJob> mayInfer,
+      InferredTree.Topologies topologies, Consumer<PodInfo> regroup) {
+    this.handle = handle;
+    this.queues = queues;
+    this.jobSets = jobSets;
+    this.mayInfer = mayInfer;
+    this.topologies = topologies;
+    this.regroup = regroup;
+    warnings = new GroupWarnings(handle);
+    fitCheck = FitCheckLink.of(handle);
+    splits = new JobSetSplits(handle, this::split);
+    emptied = new Batch(handle, Duration.ZERO, keys -> keys.forEach(this::forgetIfEmpty));
+    pods = handle.usage(InferredGangs::keyOf);
+    pods.addListener(this::podChanged);
+    specs = WorkloadSpecs.of(handle);
+    specs.onChange(this::rebuild, this::rebuildAll);
+    minResources = MinResources.of(handle);
+    minResources.follow("inferred/" + handle.profileName(),
+        pod -> answer(pod) instanceof Answer.Member member ? member.tree.root().toString() : null,
+        pod -> answer(pod) instanceof Answer.Member member ? member.tree.minResources() : Resources.EMPTY);
+    queues.onJobChange(pod -> {
+      if (keyOf(pod) != null) {
+        minResources.readAgain(pod);
+      }
+    });
+  }
+
+  private static @Nullable String keyOf(PodInfo pod) {
+    String name = Operators.workloadNameOf(pod);
+    return name.isEmpty() ? null : pod.namespace() + "/" + name;
+  }
+
+  /** Must be called when the scheduler starts. */
+  public void start() {
+    splits.reviewAll();
+  }
+
+  /** Returns the pod's place in an inferred gang, or why it must wait for one. */
+  public Resolution resolve(PodInfo pod) {
+    return switch (answer(pod)) {
+      case Answer.None _ -> Resolution.NONE;
+      case Answer.Waits waits -> new Resolution.Blocked(waits.reason);
+      case Answer.Member member -> new Resolution.Member(member.tree.root(), member.leaf);
+    };
+  }
+
+  public @Nullable Inference inferenceOf(PodInfo pod) {
+    return answer(pod) instanceof Answer.Member member ? new Inference(member.tree.rolesNeededWith(member.leaf), member.loss) : null;
+  }
+
+  /** Returns the workload whose inferred gang the pod is in, or waits for. */
+  public Optional<OwnerRef> workloadOf(PodInfo pod) {
+    return switch (answer(pod)) {
+      case Answer.None _ -> Optional.empty();
+      case Answer.Waits waits -> Optional.of(waits.workload);
+      case Answer.Member member -> Optional.of(member.workload.ref);
+    };
+  }
+
+  /** Returns whether the pod's inferred gang is a server or session, which stays even if it cannot start. */
+  public boolean isServer(PodInfo pod) {
+    return answer(pod) instanceof Answer.Member member && member.workload.inputs.spec().loss().isOfServer();
+  }
+
+  /** Returns whether the pod's workload needs only a queue to be a gang. */
+  public boolean knowsKindOf(PodInfo pod, PodJob job) {
+    return RayPods.isSubmitter(pod) || (keyOf(pod) != null && shaperOf(job) != null);
+  }
+
+  private static @Nullable OwnerRef shaperOf(PodJob job) {
+    return job.readOwners().stream().filter(owner -> has(owner, KindTrait.SHAPES_GANG)).findFirst().orElse(null);
+  }
+
+  private static boolean has(OwnerRef owner, KindTrait trait) {
+    return Operators.groupKindHas(owner.apiVersion().substring(0, owner.apiVersion().indexOf('/') + 1) + owner.kind(), trait);
+  }
+
+  private Answer answer(PodInfo pod) {
+    String key = keyOf(pod);
+    if (key == null || !pod.schedulerName().equals(handle.profileName())) {
+      return NONE;
+    }
+    PodJob job = queues.job(pod);
+    OwnerRef owner = job.membership().queue().isEmpty() || job.awaitsOwner() ? null : shaperOf(job);
+    if (owner == null || !key.equals(owner.namespace() + "/" + owner.name()) || !mayInfer.test(pod, job)) {
+      return NONE;
+    }
+    GangSpec spec = specs.get(owner);
+    if (spec == null) {
+      return withoutSpec(pod, owner);
+    }
+    Seat seat = spec.roles().isEmpty() ? null : Operators.seatOf(pod, owner.kind(), spec);
+    if (seat == null) {
+      return NONE;
+    }
+    try {
+      return answer(pod, job, workload(key, owner, spec, job), seat);
+    } catch (IllegalArgumentException e) {
+      return new Answer.Waits(owner, owner + ": " + e.getMessage());
+    }
+  }
+
+  private Answer withoutSpec(PodInfo pod, OwnerRef owner) {
+    if (fitCheck.isStarted()) {
+      fitCheck.doubt("the gang of " + owner);
+      return NONE;
+    }
+    return specs.isRefused(owner) || (specs.isListed(owner) && isBound(pod)) ? NONE
+        : new Answer.Waits(owner, "waiting for the spec of " + owner + ", which has not arrived yet or is deleted");
+  }
+
+  private Answer answer(PodInfo pod, PodJob job, Workload workload, Seat seat) {
+    if (workload.inputs.spec().isSuspended() && !isBound(pod)) {
+      return new Answer.Waits(workload.ref, workload.ref + " is suspended");
+    }
+    InferredTree tree = workload.has(seat) ? workload.treeOf(seat) : null;
+    if (tree == null && workload.has(seat)) {
+      return NONE;
+    }
+    PodGroupInfo leaf = tree == null ? null : tree.leafOf(seat);
+    if (tree == null || leaf == null) {
+      return isBound(pod) ? NONE : new Answer.Waits(workload.ref, "waiting for a spec of " + workload.ref + " that has this pod");
+    }
+    return tree.isSinglePod() ? NONE : new Answer.Member(workload, tree, leaf, lossOf(workload, job));
+  }
+
+  private static boolean isBound(PodInfo pod) {
+    return !pod.nodeName().isEmpty();
+  }
+
+  /** The eviction of one Job's pods could restart or fail all Jobs of a split JobSet. */
+  private static Loss lossOf(Workload workload, PodJob job) {
+    if (job.readOwners().stream().anyMatch(owner -> has(owner, KindTrait.NEEDS_ALL_PODS))) {
+      return Loss.STOPS_WORK;
+    }
+    return workload.isByJob() ? Loss.LEFT_TO_OPERATOR : workload.inputs.spec().loss();
+  }
+
+  private Workload workload(String key, OwnerRef owner, GangSpec spec, PodJob job) {
+    String label = queues.accounting().rules().queueLabel();
+    Map<String, String> annotations = new HashMap<>(spec.annotations());
+    job.topOwnerAnnotations().forEach((name, value) -> {
+      if (GangSpec.GANG_ANNOTATIONS.contains(name)) {
+        annotations.put(name, value);
+      }
+    });
+    var inputs = new Workload.Inputs(spec, annotations, job.topOwnerLabels().containsKey(label) ? "" : label);
+    Workload known = workloads.getOrDefault(key, Map.of()).get(owner);
+    if (known != null && known.inputs.equals(inputs)) {
+      return known;
+    }
+    Set<String> foreign = pods.charges(key).stream().map(Charge::pod).filter(pod -> !queues.hasProfile(pod.schedulerName()))
+        .flatMap(pod -> Stream.ofNullable(Operators.seatOf(pod, owner.kind(), spec))).map(Seat::role).collect(Collectors.toSet());
+    var workload = new Workload(owner, inputs, foreign, split.getOrDefault(key, Set.of()).contains(owner), topologies);
+    workloads.computeIfAbsent(key, _ -> new HashMap<>()).put(owner, workload);
+    emptied.add(key); // the pod may be one that is gone
+    if (known == null) {
+      jobSets.invalidate(key); // the succeeded pods of other Jobs may have been read before their owners
+    }
+    return workload;
+  }
+
+  private void podChanged(@Nullable Charge<String> before, @Nullable Charge<String> after) {
+    if (handle.planning().isInTrial()) {
+      return;
+    }
+    if (before != null && after == null) {
+      emptied.add(before.key());
+    } else if (before == null && after != null && !queues.hasProfile(after.pod().schedulerName())
+        && workloads.getOrDefault(after.key(), Map.of()).values().stream().anyMatch(workload -> counts(workload, after.pod()))) {
+      handle.schedulingExecutor().execute(() -> rebuild(after.key()));
+    }
+  }
+
+  private static boolean counts(Workload workload, PodInfo pod) {
+    Seat seat = Operators.seatOf(pod, workload.ref.kind(), workload.inputs.spec());
+    return seat != null && !workload.isForeign(seat.role());
+  }
+
+  private void forgetIfEmpty(String key) {
+    if (pods.charges(key).isEmpty()) {
+      workloads.remove(key);
+      split.computeIfPresent(key, (_, owners) -> {
+        owners.removeIf(owner -> specs.get(owner) == null);
+        return owners.isEmpty() ? null : owners;
+      });
+    }
+  }
+
+  /** Builds all trees again, because a Topology or the access to a kind has changed. */
+  public void rebuildAll() {
+    pods.keys().stream().sorted().toList().forEach(this::rebuild);
+  }
+
+  private void rebuild(String key) {
+    workloads.remove(key);
+    forgetIfEmpty(key);
+    List<PodInfo> members = pods.charges(key).stream().map(Charge::pod).toList();
+    members.forEach(minResources::readAgain);
+    members.stream().collect(Collectors.toMap(ControllerRef::keyOrPod, pod -> pod, (first, _) -> first, TreeMap::new)).values()
+        .forEach(regroup);
+  }
+
+  /** Must be called after each change of a group of the profile. */
+  public void membersChanged(PodGroupState group) {
+    if (group instanceof IndexedGroup gang && gang.root().kind().equals(JobSetPods.KIND)) {
+      if (gang.anyMember().map(this::answer).orElse(NONE) instanceof Answer.Member member && member.loss == Loss.DEPENDS_ON_JOB
+          && member.workload.hasSeveralJobs()) {
+        splits.follow(gang);
+      } else {
+        splits.forget(gang);
+      }
+    }
+  }
+
+  private void split(PodInfo pod, String warning) {
+    workloadOf(pod).ifPresent(owner -> {
+      String key = owner.namespace() + "/" + owner.name();
+      if (split.computeIfAbsent(key, _ -> new HashSet<>()).add(owner)) {
+        warnings.warn(new ObjectRef<>(ResourceKind.metadataOf(owner.apiVersion(), owner.kind()), owner.namespace(), owner.name(), owner.uid()),
+            warning);
+        rebuild(key);
+      }
+    });
+  }
+}

@@ -1,0 +1,120 @@
+package io.berth.queues.internal.formats;
+
+import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import io.berth.queues.internal.accounting.Batch;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.emptycluster.EmptyCluster;
+import io.berth.queues.internal.emptycluster.Verdict;
+import io.berth.queues.internal.limits.Limits;
+import io.berth.resize.queues.Block;
+import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.QueueListener;
+import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.gangs.IndexedGroup;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Finds the JobSets that cannot be one gang. Nothing in a spec shows whether its Jobs work together or are a sweep, which can run bit by
+ * bit. So a JobSet is one gang unless that could never start, or it already runs in part. Then each of its Jobs is a gang.
+ *
+ * <p>Nothing is stored: a new leader finds a split JobSet partly bound, or too large again.
+ */
+public final class JobSetSplits implements QueueListener {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final EmptyCluster emptyCluster;
+  private final Limits limits;
+  private final MinResources minResources;
+  private final BiConsumer<PodInfo, String> onSplit;
+  private final Map<String, IndexedGroup> gangs = new TreeMap<>();
+  /** The IDs of the gangs that have been seen whole or unplaced. If one of them runs in part later, it has lost pods. */
+  private final Set<String> seenWhole = new HashSet<>();
+  private final Batch reviews;
+
+  /** Takes a callback for a member of a gang that must be split, and the warning. Call it while plugins are created. */
+  public JobSetSplits(Handle handle, BiConsumer<PodInfo, String> onSplit) {
+    this.handle = handle;
+    this.onSplit = onSplit;
+    queues = SchedulerQueues.of(handle);
+    emptyCluster = EmptyCluster.of(handle);
+    limits = Limits.of(handle);
+    minResources = MinResources.of(handle);
+    reviews = new Batch(handle, Duration.ZERO, gangs::keySet, ids -> ids.forEach(this::review));
+    emptyCluster.onChange(this::reviewAll);
+    queues.subscribe(this);
+  }
+
+  /** Must be called after each change of a gang that may be split. */
+  public void follow(IndexedGroup gang) {
+    gangs.put(gang.id(), gang);
+    reviews.add(gang.id());
+  }
+
+  /** Must be called after each change of any other gang. */
+  public void forget(IndexedGroup gang) {
+    gangs.remove(gang.id());
+    seenWhole.remove(gang.id());
+  }
+
+  /** Must be called when the scheduler starts. Until then it may know only a part of the nodes and pods. */
+  public void reviewAll() {
+    if (!gangs.isEmpty()) {
+      reviews.addAll();
+    }
+  }
+
+  @Override
+  public void specChanged(String queue) {
+    reviewAll();
+  }
+
+  private void review(String id) {
+    IndexedGroup gang = gangs.get(id);
+    if (gang == null || !handle.planning().isSynced() || !handle.planning().isRunning()) {
+      return;
+    }
+    List<PodInfo> core = gang.missingCore();
+    Optional<String> cause = !seenWhole.contains(id) && isPartlyBound(gang) ? Optional.of("only a part of its pods is bound")
+        : core.isEmpty() ? Optional.empty() : whyTooLarge(core);
+    if (gang.hasMinimum() || !core.isEmpty()) {
+      seenWhole.add(id);
+    }
+    cause.ifPresent(why -> onSplit.accept(gang.pending().getFirst(), why + ", so each of its Jobs is a gang of its own; if they must "
+        + "start together, set the annotation kai.scheduler/batch-min-member to the number of its replicated jobs"));
+  }
+
+  /** A later wave that is pending as a whole does not count. It waits as it should. */
+  private static boolean isPartlyBound(IndexedGroup gang) {
+    return !gang.hasMinimum() && gang.hasPartlyBoundWave();
+  }
+
+  /** A split does not help if not even one pod fits, as in a cluster that has yet to get its nodes. */
+  private Optional<String> whyTooLarge(List<PodInfo> core) {
+    PodInfo first = core.getFirst();
+    MinResources.Start start = minResources.startOf(first);
+    Resources toCome = start == null ? Resources.EMPTY : start.toCome();
+    if (limits.gangs().blockForEver(first) != null || (!toCome.isEmpty() && exceedsBound(core, toCome))) {
+      return Optional.of("its pods together exceed a bound of its queue");
+    }
+    boolean exceedsCluster = emptyCluster.isHopeless(first) || (!toCome.isEmpty() && minResources.exceedsNodes(core, toCome));
+    return exceedsCluster && Stream.of(first, core.getLast()).anyMatch(pod -> !(emptyCluster.ofPod(pod) instanceof Verdict.Hopeless))
+        ? Optional.of("its pods together do not fit the empty cluster")
+        : Optional.empty();
+  }
+
+  private boolean exceedsBound(List<PodInfo> core, Resources toCome) {
+    List<QueuePod> pods = core.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList();
+    Block block = pods.isEmpty() ? null : new CapacityCheck(queues.accounting()).blockOfAll(pods, queues.accounting().amountsOf(toCome));
+    return block != null && block.exceedsBoundAlone();
+  }
+}

@@ -1,0 +1,55 @@
+package io.berth.objects.internal.workloads;
+
+import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.AnnotationKeys;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The fields of a pod template that shape a gang.
+ *
+ * @param annotations only those that Berth reads
+ * @param requests those of the containers that keep running. A pod may need more, for example for its runtime class
+ */
+public record PodTemplate(String schedulerName, Map<String, String> labels, Map<String, String> annotations, Resources requests) {
+  static PodTemplate of(Fields template) {
+    Fields spec = template.object("spec");
+    Stream<Fields> sidecars = spec.objects("initContainers").stream().filter(container -> container.text("restartPolicy").equals("Always"));
+    Resources requests = Stream.concat(spec.objects("containers").stream(), sidecars)
+        .map(container -> requestsOf(container.object("resources"))).reduce(Resources.EMPTY, Resources::plus);
+    return new PodTemplate(spec.text("schedulerName"), Map.copyOf(template.object("metadata", "labels").texts()), annotationsOf(template),
+        requests);
+  }
+
+  /** Returns the annotations of an object or template that Berth reads. */
+  static Map<String, String> annotationsOf(Fields object) {
+    Map<String, String> annotations = object.object("metadata", "annotations").texts();
+    annotations.keySet().removeIf(key -> !AnnotationKeys.isRead(key));
+    return Map.copyOf(annotations);
+  }
+
+  /** A limit stands for a missing request. The API server refuses a pod with an invalid amount, so that one needs no room. */
+  private static Resources requestsOf(Fields resources) {
+    Map<String, Quantity> amounts = new HashMap<>();
+    try {
+      Stream.of("limits", "requests")
+          .forEach(part -> resources.object(part).texts().forEach((name, amount) -> amounts.put(name, new Quantity(amount))));
+      return Resources.of(amounts);
+    } catch (IllegalArgumentException e) {
+      return Resources.EMPTY;
+    }
+  }
+
+  /** Returns a copy with further labels and annotations, which replace those of the same keys. */
+  PodTemplate with(Map<String, String> moreLabels, Map<String, String> moreAnnotations) {
+    return new PodTemplate(schedulerName, merged(labels, moreLabels), merged(annotations, moreAnnotations), requests);
+  }
+
+  private static Map<String, String> merged(Map<String, String> first, Map<String, String> second) {
+    Map<String, String> both = new HashMap<>(first);
+    both.putAll(second);
+    return Map.copyOf(both);
+  }
+}
