@@ -4,8 +4,6 @@ kind: JobSet
 metadata:
   name: pretrain
   labels: {kai.scheduler/queue: research}
-  annotations:
-    kai.scheduler/batch-min-member: "1" # counts replicated jobs, each with all its pods
 spec:
   failurePolicy:
     maxRestarts: 3 # for crashes

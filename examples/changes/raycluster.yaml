@@ -4,8 +4,6 @@ kind: RayCluster
 metadata:
   name: tune
   labels: {kai.scheduler/queue: research}
-  annotations:
-    kai.scheduler/batch-min-member: "3" # the head and minReplicas
 spec:
   enableInTreeAutoscaling: true
   headGroupSpec:

@@ -207,7 +207,7 @@ public final class Fabric8Cluster implements ClusterSession, ApiServerSession {
 
   @Override
   public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
-    return watch(scope, UnaryOperator.identity(), sink);
+    return watch(scope, sink::reduce, sink);
   }
 
   /**

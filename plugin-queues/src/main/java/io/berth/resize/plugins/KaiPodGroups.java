@@ -341,9 +341,6 @@ public final class KaiPodGroups
   /** Returns the period of the member's PodGroup, or else of its owner's or its own annotation, or else the plugin's. */
   @Override
   public String stalenessGracePeriodOf(PodInfo member) {
-    if (inferred.isServer(member)) {
-      return "-1s";
-    }
     KaiPodGroup group = namesGroup(member) ? groups.get(groupKeyOf(member)) : null;
     PodJob job = queues.job(member);
     return Stream.of(group == null ? "" : Objects.toString(group.getSpec().stalenessGracePeriod(), ""),

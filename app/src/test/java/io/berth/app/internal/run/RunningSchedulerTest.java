@@ -18,6 +18,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.DeviceFixtures;
 import io.berth.webhook.internal.http.ServingCertificate;
 import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
@@ -95,6 +96,35 @@ final class RunningSchedulerTest {
             .isCloseTo(Duration.between(Instant.parse("2020-01-01T00:00:00Z"), Instant.now()).toSeconds(), within(3600.0));
       }
     }
+  }
+
+  @Tag("slow")
+  @Test
+  void aPyTorchJobWithOnlyAQueueLabelIsAGang() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serve("/api/v1/nodes", node("n1").capacity("cpu", "2", "pods", "10").obj());
+      server.serve("/apis/scheduling.run.ai/v2/queues", KaiQueue.of("research", "").withQuota("cpu", KaiQueue.UNLIMITED));
+      server.serve("/apis/kubeflow.org/v1/pytorchjobs", new GenericKubernetesResourceBuilder().withApiVersion("kubeflow.org/v1")
+          .withKind("PyTorchJob").withNewMetadata().withNamespace("default").withName("train").withUid("train")
+          .addToLabels("kai.scheduler/queue", "research").endMetadata()
+          .addToAdditionalProperties("spec", Map.of("pytorchReplicaSpecs", Map.of("Worker", Map.of("replicas", 2, "template", Map.of()))))
+          .build());
+      server.serve("/api/v1/pods", worker(0), worker(1), pod("small").schedulerName("berth").obj());
+      var configuration = SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), PluginRegistry.builtIn(), new Problems());
+      Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
+
+      try (var running =
+          RunningScheduler.start(configuration, server.kubeconfig(folder), endpoint, service -> service.leaderElect(false))) {
+        assertThat(server.nextWrite("/binding").getUtf8Body()).contains("\"name\":\"small\"");
+        assertThat(get(running.describe().replaceFirst(".*; ", "").replace("/metrics", "/waiting/default/worker-0")))
+            .contains("\"gang\":\"PyTorchJob default/train\"");
+      }
+    }
+  }
+
+  private static Pod worker(int index) {
+    return pod("worker-" + index).schedulerName("berth").req("cpu", "2").ownerReference("kubeflow.org/v1", "PyTorchJob", "train")
+        .label("training.kubeflow.org/job-name", "train").label("training.kubeflow.org/replica-type", "worker").obj();
   }
 
   private static Pod member(String name, String created) {

@@ -140,11 +140,6 @@ public final class InferredGangs {
     };
   }
 
-  /** Returns whether the pod's inferred gang is a server or session, which stays even if it cannot start. */
-  public boolean isServer(PodInfo pod) {
-    return answer(pod) instanceof Answer.Member member && member.workload.inputs.spec().loss().isOfServer();
-  }
-
   /** Returns whether the pod's workload needs only a queue to be a gang. */
   public boolean knowsKindOf(PodInfo pod, PodJob job) {
     return RayPods.isSubmitter(pod) || (keyOf(pod) != null && shaperOf(job) != null);
@@ -211,12 +206,11 @@ public final class InferredGangs {
     return !pod.nodeName().isEmpty();
   }
 
-  /** The eviction of one Job's pods could restart or fail all Jobs of a split JobSet. */
   private static Loss lossOf(Workload workload, PodJob job) {
     if (job.readOwners().stream().anyMatch(owner -> has(owner, KindTrait.NEEDS_ALL_PODS))) {
       return Loss.STOPS_WORK;
     }
-    return workload.isByJob() ? Loss.LEFT_TO_OPERATOR : workload.inputs.spec().loss();
+    return workload.isByJob() ? Loss.CONCERNS_ONE_JOB : workload.inputs.spec().loss();
   }
 
   private Workload workload(String key, OwnerRef owner, GangSpec spec, PodJob job) {
@@ -263,10 +257,7 @@ public final class InferredGangs {
   private void forgetIfEmpty(String key) {
     if (pods.charges(key).isEmpty()) {
       workloads.remove(key);
-      split.computeIfPresent(key, (_, owners) -> {
-        owners.removeIf(owner -> specs.get(owner) == null);
-        return owners.isEmpty() ? null : owners;
-      });
+      split.remove(key);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.berth.queues.internal.formats;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
@@ -11,6 +12,7 @@ import io.berth.objects.internal.workloads.Operators;
 import io.berth.resize.queues.OwnerRef;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,13 +88,29 @@ final class WorkloadSpecs {
       this.kind = kind;
     }
 
+    /** A workload has whole pod templates, and a cluster may keep thousands that have ended. */
+    @Override
+    public GenericKubernetesResource reduce(GenericKubernetesResource object) {
+      ObjectMeta meta = object.getMetadata();
+      var reduced = new GenericKubernetesResource();
+      reduced.setApiVersion(object.getApiVersion());
+      reduced.setKind(object.getKind());
+      reduced.setMetadata(new ObjectMetaBuilder().withNamespace(meta.getNamespace()).withName(meta.getName()).withUid(meta.getUid())
+          .withResourceVersion(meta.getResourceVersion()).build());
+      reduced.setAdditionalProperty("spec", read(object));
+      return reduced;
+    }
+
+    private GangSpec read(GenericKubernetesResource object) {
+      Object spec = requireNonNullElse(object.getAdditionalProperties().get("spec"), Map.of());
+      return spec instanceof GangSpec reduced ? reduced
+          : requireNonNull(Operators.gangSpecOf(kind, Map.of("apiVersion", requireNonNullElse(object.getApiVersion(), ""), "spec", spec,
+              "metadata", Map.of("annotations", requireNonNullElse(object.getMetadata().getAnnotations(), Map.of())))));
+    }
+
     @Override
     public void added(GenericKubernetesResource object) {
-      ObjectMeta meta = object.getMetadata();
-      GangSpec spec = Operators.gangSpecOf(kind, Map.of("apiVersion", requireNonNullElse(object.getApiVersion(), ""),
-          "metadata", Map.of("annotations", requireNonNullElse(meta.getAnnotations(), Map.of())),
-          "spec", requireNonNullElse(object.getAdditionalProperties().get("spec"), Map.of())));
-      set(object, spec == null ? null : new Version(requireNonNullElse(meta.getUid(), ""), spec));
+      set(object, new Version(requireNonNullElse(object.getMetadata().getUid(), ""), read(object)));
     }
 
     @Override

@@ -78,6 +78,7 @@ class GangCasesTest {
     "saved-job-of-jobset-succeeded, fair-share, train-1, 1",
     "saved-pods-succeeded, fair-share, train-4, 1",
     "spark-under-volcano, volcano, etl, 3",
+    "kai-segments, kai, fit, 0",
     "kai-topology-alias, kai, fit, 2",
     "ray-gang-under-volcano, volcano, tune, 0",
     "saved-gang-lacks-succeeded, fair-share, train-4, 1",
@@ -104,8 +105,6 @@ class GangCasesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-    "kai-segments-ignored | kai | PyTorchJob default/fit: the annotation kai.scheduler/segment-size is ignored",
-    "kai-segments-ignored | kai | PyTorchJob default/fit: is a gang only in a simulation; for berth run, set the argument waitForPodGrouper",
     "kueue-job-without-a-word | '' | Job default/fit: is for Kueue, which is not simulated",
     "older-podgroup-half-placed | '' | v1alpha2 PodGroup is left out, so a gang is placed pod by pod",
     "ray-outside-its-queue | two-profiles | RayCluster default/tune: has a queue, but its pods ask for the scheduler default-scheduler",

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.events;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
@@ -88,6 +89,11 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
 
   boolean isClosed() {
     return closed;
+  }
+
+  @Override
+  public T reduce(T object) {
+    return requireNonNullElse(sink.reduce(object), object); // the guard returns null after an exception
   }
 
   @Override

@@ -25,6 +25,8 @@ public record GangSpec(List<Role> roles, Loss loss, boolean isSuspended, Map<Str
     STOPS_WORK,
     /** The other Jobs go on, unless the pod's Job fails for it. */
     DEPENDS_ON_JOB,
+    /** The gang is one Job of a split JobSet. Its eviction could restart or fail all the others. */
+    CONCERNS_ONE_JOB,
     /** The operator restarts the other pods itself if that is needed. */
     LEFT_TO_OPERATOR,
     /** The other pods go on, and each replacement is of use by itself. */

@@ -228,6 +228,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
 
   /** Returns whether one {@linkplain Waves wave} has both bound and pending members. */
   public boolean hasPartlyBoundWave() {
+    if (count(Member.Phase.BOUND) == 0) {
+      return false;
+    }
     Set<Waves.@Nullable Stage> bound = new HashSet<>();
     members.values().stream().filter(member -> member.phase == Member.Phase.BOUND).forEach(member -> bound.add(member.part.stage()));
     return members.values().stream().anyMatch(member -> member.phase == Member.Phase.PENDING && bound.contains(member.part.stage()));
@@ -420,7 +423,7 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     return switch (loss) {
       case STOPS_WORK -> false;
       case DEPENDS_ON_JOB -> !restartsWhole();
-      case LEFT_TO_OPERATOR, SHRINKS -> true;
+      case CONCERNS_ONE_JOB, LEFT_TO_OPERATOR, SHRINKS -> true;
     };
   }
 
@@ -652,6 +655,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
 
   /** Returns {@link PodGroupSource#stalenessGracePeriodOf}. If the source fails, the gang is not evicted. */
   String stalenessGracePeriodOf(PodInfo member) {
+    if (loss.isOfServer()) {
+      return "-1s";
+    }
     return PluginExceptions.get(source.name(), "stalenessGracePeriodOf", () -> source.stalenessGracePeriodOf(member), failure -> "-1s");
   }
 

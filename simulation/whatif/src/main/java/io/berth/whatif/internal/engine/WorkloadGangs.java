@@ -236,7 +236,7 @@ final class WorkloadGangs implements PodGroupSource, InferringSource, LifecycleE
     if (own == null || formatOf(own) != GangFormat.INFERRED || RuledRoles.hasJobMinimum(own)) {
       return null;
     }
-    return new Inference(Set.of(), isByJob(own) ? Loss.LEFT_TO_OPERATOR : requireNonNull(Operators.lossOf(kindOf(own))));
+    return new Inference(Set.of(), isByJob(own) ? Loss.CONCERNS_ONE_JOB : requireNonNull(Operators.lossOf(kindOf(own))));
   }
 
   @Override
