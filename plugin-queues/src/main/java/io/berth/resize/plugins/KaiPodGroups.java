@@ -298,7 +298,8 @@ public final class KaiPodGroups
       return Optional.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
           + "argument waitForPodGrouper of " + NAME);
     }
-    return Optional.of("its pods are placed one by one, since it has no queue; give it the label " + queues.accounting().rules().queueLabel())
+    return Optional
+        .of("its pods are placed one by one, since it has no queue; give it the label " + queues.accounting().rules().queueLabel())
         .filter(_ -> job.membership().queue().isEmpty());
   }
 

@@ -110,7 +110,8 @@ final class RunningSchedulerTest {
           .addToAdditionalProperties("spec", Map.of("pytorchReplicaSpecs", Map.of("Worker", Map.of("replicas", 2, "template", Map.of()))))
           .build());
       server.serve("/api/v1/pods", worker(0), worker(1), pod("small").schedulerName("berth").obj());
-      var configuration = SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), PluginRegistry.builtIn(), new Problems());
+      var configuration =
+          SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), PluginRegistry.builtIn(), new Problems());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
       try (var running =

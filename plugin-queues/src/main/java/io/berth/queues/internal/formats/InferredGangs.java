@@ -291,7 +291,8 @@ public final class InferredGangs {
     workloadOf(pod).ifPresent(owner -> {
       String key = owner.namespace() + "/" + owner.name();
       if (split.computeIfAbsent(key, _ -> new HashSet<>()).add(owner)) {
-        warnings.warn(new ObjectRef<>(ResourceKind.metadataOf(owner.apiVersion(), owner.kind()), owner.namespace(), owner.name(), owner.uid()),
+        warnings.warn(
+            new ObjectRef<>(ResourceKind.metadataOf(owner.apiVersion(), owner.kind()), owner.namespace(), owner.name(), owner.uid()),
             warning);
         rebuild(key);
       }

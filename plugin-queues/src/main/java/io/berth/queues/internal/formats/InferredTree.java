@@ -104,7 +104,8 @@ public final class InferredTree {
 
   private PodGroupInfo.Builder constrained(PodGroupInfo.Builder node, Map<String, String> annotations) {
     topologies.constrain(node, GroupObjects.text(annotations, AnnotationKeys.TOPOLOGY),
-        GroupObjects.text(annotations, AnnotationKeys.REQUIRED_PLACEMENT), GroupObjects.text(annotations, AnnotationKeys.PREFERRED_PLACEMENT));
+        GroupObjects.text(annotations, AnnotationKeys.REQUIRED_PLACEMENT),
+        GroupObjects.text(annotations, AnnotationKeys.PREFERRED_PLACEMENT));
     return node;
   }
 
@@ -192,7 +193,8 @@ public final class InferredTree {
     }
     int copy = shape.isByJob && role.copies() > 1 ? seat.copy() : 0;
     boolean isLeader = role.leader() != null && seat.index() == 0;
-    return leaves.get(isLeader ? new Place(RoleOrder.leaderOf(role), copy, 0) : new Place(role.name(), copy, shape.segmentOf(seat.index())));
+    return leaves
+        .get(isLeader ? new Place(RoleOrder.leaderOf(role), copy, 0) : new Place(role.name(), copy, shape.segmentOf(seat.index())));
   }
 
   /** Returns the roles that the gang needs once this leaf has a pod; empty if it always needs all. */

@@ -14,6 +14,8 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.gangs.IndexedGroup;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +27,14 @@ import java.util.stream.Stream;
 
 /**
  * Finds the JobSets that cannot be one gang. Nothing in a spec shows whether its Jobs work together or are a sweep, which can run bit by
- * bit. So a JobSet is one gang unless that could never start, or it already runs in part. Then each of its Jobs is a gang.
+ * bit. So a JobSet is one gang unless that could never start, or it already runs in part. Then each of its Jobs is a gang. It could
+ * never start if it is too large, or if its pods never all exist, for example under a ResourceQuota.
  *
  * <p>Nothing is stored: a new leader finds a split JobSet partly bound, or too large again.
  */
 public final class JobSetSplits implements QueueListener {
+  private static final Duration TIME_TO_CREATE = Duration.ofMinutes(5);
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
@@ -39,6 +44,8 @@ public final class JobSetSplits implements QueueListener {
   private final Map<String, IndexedGroup> gangs = new TreeMap<>();
   /** The IDs of the gangs that have been seen whole or unplaced. If one of them runs in part later, it has lost pods. */
   private final Set<String> seenWhole = new HashSet<>();
+  /** For the other gangs, the time by which all their pods must exist. */
+  private final Map<String, Instant> deadlines = new HashMap<>();
   private final Batch reviews;
 
   /** Takes a callback for a member of a gang that must be split, and the warning. Call it while plugins are created. */
@@ -64,6 +71,7 @@ public final class JobSetSplits implements QueueListener {
   public void forget(IndexedGroup gang) {
     gangs.remove(gang.id());
     seenWhole.remove(gang.id());
+    deadlines.remove(gang.id());
   }
 
   /** Must be called when the scheduler starts. Until then it may know only a part of the nodes and pods. */
@@ -88,9 +96,19 @@ public final class JobSetSplits implements QueueListener {
         : core.isEmpty() ? Optional.empty() : whyTooLarge(core);
     if (gang.hasMinimum() || !core.isEmpty()) {
       seenWhole.add(id);
+    } else if (cause.isEmpty() && !seenWhole.contains(id) && isOverdue(id) && !gang.pending().isEmpty()) {
+      cause = Optional.of("some of its pods have not been created for " + TIME_TO_CREATE.toMinutes() + " minutes");
     }
     cause.ifPresent(why -> onSplit.accept(gang.pending().getFirst(), why + ", so each of its Jobs is a gang of its own; if they must "
         + "start together, set the annotation kai.scheduler/batch-min-member to the number of its replicated jobs"));
+  }
+
+  private boolean isOverdue(String id) {
+    Instant now = handle.timers().now();
+    return !now.isBefore(deadlines.computeIfAbsent(id, _ -> {
+      handle.timers().schedule(TIME_TO_CREATE, () -> handle.schedulingExecutor().execute(() -> review(id)));
+      return now.plus(TIME_TO_CREATE);
+    }));
   }
 
   /** A later wave that is pending as a whole does not count. It waits as it should. */

@@ -397,7 +397,8 @@ public final class MinResources {
   boolean exceedsNodes(List<PodInfo> first, Resources toCome) {
     Resources needed = first.stream().map(pod -> pod.resources().onNode()).reduce(toCome, Resources::plus);
     UsableNodes nodes = usableNodes(handle.planning().currentSnapshot(), first, needed);
-    return toCome.names().stream().anyMatch(name -> nodes.total(name).signum() > 0 && nodes.total(name).compareTo(needed.getExact(name)) < 0);
+    return toCome.names().stream()
+        .anyMatch(name -> nodes.total(name).signum() > 0 && nodes.total(name).compareTo(needed.getExact(name)) < 0);
   }
 
   /** Returns the events after which a pod that {@link #check} has rejected may fit. */

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * The order in which an operator creates the roles of a workload. The roles of one <em>phase</em> run side by side, so they are one gang.
- * A role that waits for another to complete is in a later phase. Within a phase, the roles that wait for the same others are a <em>wave</em>.
+ * A role that waits for another to complete is in a later phase. Within a phase, the roles that wait for the same others are a
+ * <em>wave</em>.
  *
  * <p>For example, a TrainJob has an initializer, nodes that wait for its completion, and a launcher that waits until the nodes are ready.
  * The initializer is the first phase. The second has two waves, the nodes and the launcher.
@@ -67,7 +68,7 @@ final class RoleOrder {
       needed.put(leaderOf(role), first);
       needed.put(role.name(), all.add(role.name()) ? Set.copyOf(all) : first);
     }
-    return needed;
+    return Map.copyOf(needed);
   }
 
   private static boolean hasEarlyLeader(Role role) {

@@ -116,8 +116,9 @@ final class Workload {
   }
 
   private InferredTree treeOfJob(Role role, int copy) {
-    var single = new Role(role.name(), 1, role.size(), role.minimum(), role.isIndexed(), role.template(), role.jobAnnotations(), role.order(),
-        role.leader());
+    var single =
+        new Role(role.name(), 1, role.size(), role.minimum(), role.isIndexed(), role.template(), role.jobAnnotations(), role.order(),
+            role.leader());
     return new InferredTree(root("Job", role.name() + "-" + copy, ""), List.of(single), inputs.annotations, topologies);
   }
 

@@ -72,7 +72,8 @@ final class WorkloadSpecs {
       watch = new KindWatch(workload.kind());
       kinds.put(workload.kind(), watch);
       ResourceKind<?> kind = ResourceKind.metadataOf(workload.apiVersion(), workload.kind());
-      handle.watch(new ResourceKind<>(kind.group(), kind.version(), kind.plural(), kind.kind(), true, GenericKubernetesResource.class).all(),
+      handle.watch(
+          new ResourceKind<>(kind.group(), kind.version(), kind.plural(), kind.kind(), true, GenericKubernetesResource.class).all(),
           watch);
     }
     return watch;

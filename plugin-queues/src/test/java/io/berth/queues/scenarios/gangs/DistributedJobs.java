@@ -51,14 +51,14 @@ final class DistributedJobs {
   /** Moves the queue label to an owner with the name {@code top}, and returns both. */
   static HasMetadata[] below(String kind, GenericKubernetesResource workload) {
     return new HasMetadata[] {workload(kind, "top", Map.of()),
-        workload.edit().editMetadata().removeFromLabels(QUEUE).withOwnerReferences(controller(kind, "top")).endMetadata().build()};
+      workload.edit().editMetadata().removeFromLabels(QUEUE).withOwnerReferences(controller(kind, "top")).endMetadata().build()};
   }
 
   private static OwnerReference controller(String kind, String name) {
     return new OwnerReference(kind(kind).apiVersion(), null, true, kind, name, name);
   }
 
-  static Consumer<Stage> create(HasMetadata... objects) {
+  static Consumer<Stage> createAll(HasMetadata... objects) {
     return stage -> Stream.of(objects).forEach(object -> {
       if (object instanceof GenericKubernetesResource) {
         stage.cluster().register(kind(object.getKind()));
@@ -127,7 +127,7 @@ final class DistributedJobs {
 
   /** Creates one Job of a JobSet, and its pods. */
   static Consumer<Stage> starts(String set, String role, int number, int pods) {
-    return create(job(set, role, number, 6))
+    return createAll(job(set, role, number, 6))
         .andThen(stage -> Stream.of(range(0, pods, i -> ofJob(set, role, number, i))).forEach(stage::create));
   }
 
@@ -161,7 +161,7 @@ final class DistributedJobs {
     return stage -> stage.create(ofReplica("lws", replica, revision, replica, 0));
   }
 
-  /** Creates the workers of a leader, such as {@code lws-1-1}, in a StatefulSet that the leader owns. The revision {@code new} replaces that. */
+  /** Creates the workers of a leader, such as {@code lws-1-1}, in its own StatefulSet, which the revision {@code new} replaces. */
   static Consumer<Stage> createWorkers(String revision, int replica, int count) {
     String name = "lws-" + replica;
     return stage -> {

@@ -4,7 +4,7 @@ import static io.berth.queues.scenarios.gangs.DistributedJobs.QUEUE;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.TEMPLATE;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.annotated;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.below;
-import static io.berth.queues.scenarios.gangs.DistributedJobs.create;
+import static io.berth.queues.scenarios.gangs.DistributedJobs.createAll;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.createLeader;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.createWorkers;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.dependsOn;
@@ -64,15 +64,15 @@ class InferredGangsScenarioTest {
       Map.of(AnnotationKeys.TOPOLOGY, "t", AnnotationKeys.SEGMENT_SIZE, "2", AnnotationKeys.SEGMENT_REQUIRED_PLACEMENT, RACK));
 
   private static Scenario training(Scenario cluster, GenericKubernetesResource job, int workers) {
-    return cluster.when("submitted", create(job)).arrives(master("a")).arrives(workers("a", 0, workers)).after(SETTLE);
+    return cluster.when("submitted", createAll(job)).arrives(master("a")).arrives(workers("a", 0, workers)).after(SETTLE);
   }
 
-  private static Consumer<Stage> addsNode() {
-    return stage -> stage.create(node("new").cpu("1"));
+  private static void addNode(Stage stage) {
+    stage.create(node("new").cpu("1"));
   }
 
-  private static Consumer<Stage> restart() {
-    return stage -> stage.crashScheduler().startScheduler();
+  private static void restart(Stage stage) {
+    stage.crashScheduler().startScheduler();
   }
 
   private static Consumer<Stage> warnings(String workload, int count) {
@@ -81,9 +81,10 @@ class InferredGangsScenarioTest {
 
   @Test
   void twoJobsThatFitOneAtATimeBothRun() {
-    cluster(4).when("submitted", create(pyTorchJob("a", 2), pyTorchJob("b", 2))).arrives(master("a"), master("b"))
+    cluster(4).when("submitted", createAll(pyTorchJob("a", 2), pyTorchJob("b", 2))).arrives(master("a"), master("b"))
         .arrives(workers("a", 0, 1)).arrives(workers("b", 0, 1)).after(SETTLE).then(bound("", 0))
-        .arrives(workers("a", 1, 2)).arrives(workers("b", 1, 2)).after(SETTLE).then(bound("a", 3)).then(bound("b", 0)).then(warnings("a", 0))
+        .arrives(workers("a", 1, 2)).arrives(workers("b", 1, 2)).after(SETTLE).then(bound("a", 3)).then(bound("b", 0))
+        .then(warnings("a", 0))
         .when("a ends", ends("Succeeded", "a-master-0", "a-worker-0", "a-worker-1")).after(SETTLE).then(bound("b", 3)).run();
   }
 
@@ -95,7 +96,8 @@ class InferredGangsScenarioTest {
 
   @Test
   void aJobWithoutAQueueIsPlacedPodByPod() {
-    training(cluster(2), pyTorchJob("a", 2).edit().editMetadata().removeFromLabels(QUEUE).endMetadata().build(), 2).then(bound("a", 2)).run();
+    training(cluster(2), pyTorchJob("a", 2).edit().editMetadata().removeFromLabels(QUEUE).endMetadata().build(), 2).then(bound("a", 2))
+        .run();
   }
 
   @Test
@@ -105,7 +107,7 @@ class InferredGangsScenarioTest {
 
   @Test
   void aMasterOfAnotherSchedulerIsNotAwaited() {
-    cluster(3).when("submitted", create(pyTorchJob("a", 2))).arrives(workers("a", 0, 2)).after(SETTLE).then(bound("a", 0))
+    cluster(3).when("submitted", createAll(pyTorchJob("a", 2))).arrives(workers("a", 0, 2)).after(SETTLE).then(bound("a", 0))
         .arrives(master("a").schedulerName("other").node("n0")).after(LONG).then(bound("a-worker", 2)).then(evicted()).run();
   }
 
@@ -120,7 +122,7 @@ class InferredGangsScenarioTest {
   void podsThatComeBeforeTheirSpecWaitAndThenStartTogether() {
     training(cluster(3), pyTorchJob("a", 1), 1).arrives(workers("a", 1, 3)).after(SETTLE).then(bound("a", 2))
         .when("the larger spec arrives", stage -> stage.update(pyTorchJob("a", 3))).after(LONG).then(bound("a", 2)).then(evicted())
-        .when("a node is added", addsNode()).after(SETTLE).then(bound("a", 4)).run();
+        .when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("a", 4)).run();
   }
 
   @Test
@@ -132,7 +134,7 @@ class InferredGangsScenarioTest {
 
   @Test
   void aJobThatRunsWholeLosesNoPodToANewSchedulerOrAScaleDown() {
-    training(cluster(3).withStoredState(), pyTorchJob("a", 2), 2).when("a restart", restart()).after(LONG).then(evicted())
+    training(cluster(3).withStoredState(), pyTorchJob("a", 2), 2).when("a restart", InferredGangsScenarioTest::restart).after(LONG).then(evicted())
         .when("scaled down", stage -> stage.update(pyTorchJob("a", 1)).delete("a-worker-1")).after(LONG).then(bound("a", 2)).run();
   }
 
@@ -149,8 +151,8 @@ class InferredGangsScenarioTest {
 
   @Test
   void workersStartOnlyWhenTheirLaterLauncherFitsAndKeepItsRoom() {
-    cluster(2).when("submitted", create(mpiJob("m"), pyTorchJob("a", 0))).arrives(range(0, 2, i -> trainer("MPIJob", "m", "worker", i)))
-        .after(SETTLE).then(bound("m", 0)).when("a node is added", addsNode()).after(SETTLE).then(bound("m", 2))
+    cluster(2).when("submitted", createAll(mpiJob("m"), pyTorchJob("a", 0))).arrives(range(0, 2, i -> trainer("MPIJob", "m", "worker", i)))
+        .after(SETTLE).then(bound("m", 0)).when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("m", 2))
         .arrives(master("a")).after(SETTLE).then(bound("a", 0))
         .arrives(trainer("MPIJob", "m", "launcher", 0)).after(LONG).then(bound("m", 3)).then(evicted()).run();
   }
@@ -158,41 +160,41 @@ class InferredGangsScenarioTest {
   @Test
   void anInitializerTakesNoRoomForTheTrainersWhichStartWhole() {
     var set = jobSet("s", List.of(replicatedJob("init", 1, 1), dependsOn(replicatedJob("node", 1, 3), "init", "Complete")));
-    cluster(2).when("submitted", create(below("TrainJob", set)).andThen(starts("s", "init", 0, 1))).after(SETTLE).then(bound("s-init", 1))
+    cluster(2).when("submitted", createAll(below("TrainJob", set)).andThen(starts("s", "init", 0, 1))).after(SETTLE).then(bound("s-init", 1))
         .when("it ends", ends("Succeeded", "s-init-0-0").andThen(starts("s", "node", 0, 3))).after(SETTLE).then(bound("s-node", 0))
-        .when("a node is added", addsNode()).after(SETTLE).then(bound("s-node", 3))
+        .when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("s-node", 3))
         .when("a crash", ends("Failed", "s-node-0-2")).after(Duration.ofMinutes(15)).then(evicted("s-node-0-0", "s-node-0-1")).run();
   }
 
   private static Scenario leaderThenWorkers() {
     var set = jobSet("s", List.of(replicatedJob("leader", 1, 1), dependsOn(replicatedJob("work", 2, 1), "leader", "Ready")));
-    return cluster(3).arrives(other("first")).when("submitted", create(set).andThen(starts("s", "leader", 0, 1))).after(SETTLE)
+    return cluster(3).arrives(other("first")).when("submitted", createAll(set).andThen(starts("s", "leader", 0, 1))).after(SETTLE)
         .then(bound("s-", 0)).when("room comes free", ends("Succeeded", "first")).after(SETTLE).then(bound("s-", 1));
   }
 
   @Test
   void aLaterWaveStartsWhole() {
     leaderThenWorkers().when("one Job", starts("s", "work", 0, 1)).after(SETTLE).then(bound("s-work", 0))
-        .when("a restart", restart()).after(SETTLE).then(bound("s-work", 0))
+        .when("a restart", InferredGangsScenarioTest::restart).after(SETTLE).then(bound("s-work", 0))
         .when("the other", starts("s", "work", 1, 1)).after(SETTLE).then(bound("s-work", 2)).then(warnings("s", 0)).run();
   }
 
   @Test
   void aLaterWaveDoesNotWaitForAnEarlierOneThatHasEnded() {
-    leaderThenWorkers().when("it ends", ends("Succeeded", "s-leader-0-0")).after(LONG).when("a restart", restart()).after(SETTLE)
+    leaderThenWorkers().when("it ends", ends("Succeeded", "s-leader-0-0")).after(LONG).when("a restart", InferredGangsScenarioTest::restart).after(SETTLE)
         .when("the next wave", starts("s", "work", 0, 1).andThen(starts("s", "work", 1, 1))).after(SETTLE).then(bound("s-work", 2)).run();
   }
 
   @Test
   void theFirstPodsOfExclusiveJobsStartWithoutTheOthers() {
     var set = annotated(jobSet("s", List.of(replicatedJob("w", 2, 2))), AnnotationKeys.EXCLUSIVE_TOPOLOGY, RACK);
-    cluster(4).when("submitted", create(set).andThen(starts("s", "w", 0, 1)).andThen(starts("s", "w", 1, 1))).after(SETTLE)
+    cluster(4).when("submitted", createAll(set).andThen(starts("s", "w", 0, 1)).andThen(starts("s", "w", 1, 1))).after(SETTLE)
         .then(bound("s-", 2)).arrives(ofJob("s", "w", 0, 1), ofJob("s", "w", 1, 1)).after(SETTLE).then(bound("s-", 4)).run();
   }
 
   private static Consumer<Stage> sweep(String queue) {
     var set = jobSet("s", List.of(replicatedJob("w", 3, 2))).edit().editMetadata().addToLabels(QUEUE, queue).endMetadata().build();
-    return create(set).andThen(starts("s", "w", 0, 2)).andThen(starts("s", "w", 1, 2)).andThen(starts("s", "w", 2, 2));
+    return createAll(set).andThen(starts("s", "w", 0, 2)).andThen(starts("s", "w", 1, 2)).andThen(starts("s", "w", 2, 2));
   }
 
   @ParameterizedTest
@@ -209,15 +211,23 @@ class InferredGangsScenarioTest {
   }
 
   @Test
+  void aJobSetWhoseOtherPodsAreNeverCreatedRunsJobByJob() {
+    cluster(6).when("submitted", createAll(jobSet("s", List.of(replicatedJob("w", 3, 2)))).andThen(starts("s", "w", 0, 2))).after(LONG)
+        .then(bound("s-", 0)).after(LONG).then(bound("s-", 2)).then(warnings("s", 1)).run();
+  }
+
+  @Test
   void anOrderedJobSetWhoseWavesNeverFitTogetherRunsJobByJob() {
     var set = jobSet("s", List.of(replicatedJob("a", 1, 2), dependsOn(replicatedJob("b", 1, 2), "a", "Ready")));
-    cluster(3).when("submitted", create(set).andThen(starts("s", "a", 0, 2))).after(SETTLE).then(bound("s-a", 2)).then(warnings("s", 1)).run();
+    cluster(3).when("submitted", createAll(set).andThen(starts("s", "a", 0, 2))).after(SETTLE).then(bound("s-a", 2)).then(warnings("s", 1))
+        .run();
   }
 
   @Test
   void aJobSetThatWasPartlyBoundGoesOnJobByJob() {
     cluster(6).arrives(other("first")).when("no scheduler runs", Stage::crashScheduler)
-        .when("submitted", create(jobSet("s", List.of(replicatedJob("w", 3, 2))), job("s", "w", 0, 0), job("s", "w", 1, 0), job("s", "w", 2, 0)))
+        .when("submitted",
+            createAll(jobSet("s", List.of(replicatedJob("w", 3, 2))), job("s", "w", 0, 0), job("s", "w", 1, 0), job("s", "w", 2, 0)))
         .when("an older one has bound a Job", stage -> Stream.of(range(0, 2, i -> ofJob("s", "w", 0, i).node("n0"))).forEach(stage::create))
         .arrives(range(2, 6, i -> ofJob("s", "w", i / 2, i % 2)))
         .when("the upgrade", Stage::startScheduler).after(LONG).then(bound("s-", 4)).then(evicted()).then(warnings("s", 1)).run();
@@ -226,7 +236,7 @@ class InferredGangsScenarioTest {
   @ParameterizedTest
   @CsvSource({"0, 1", "6, 0"})
   void aJobSetBelowItsMinimumIsEvictedOnlyIfItRestartsWhole(int backoffLimit, int evictions) {
-    cluster(2).when("submitted", create(jobSet("s", List.of(replicatedJob("w", 1, 2))), job("s", "w", 0, backoffLimit)))
+    cluster(2).when("submitted", createAll(jobSet("s", List.of(replicatedJob("w", 1, 2))), job("s", "w", 0, backoffLimit)))
         .arrives(range(0, 2, i -> ofJob("s", "w", 0, i))).after(SETTLE).when("a crash", ends("Failed", "s-w-0-1"))
         .after(Duration.ofMinutes(15)).then(stage -> assertThat(stage.world().removed()).hasSize(evictions)).run();
   }
@@ -234,9 +244,9 @@ class InferredGangsScenarioTest {
   @ParameterizedTest
   @ValueSource(strings = {"RayJob", "RayService"})
   void aRayClusterStartsWithItsMinimumAndThenReplacesWorkersOneByOne(String owner) {
-    cluster(1, 2).when("submitted", create(below(owner, rayCluster("r", 3)))).arrives(ofRay("r", "head", 0))
+    cluster(1, 2).when("submitted", createAll(below(owner, rayCluster("r", 3)))).arrives(ofRay("r", "head", 0))
         .arrives(range(0, 3, i -> ofRay("r", "worker", i))).after(SETTLE).then(bound("r-", 0))
-        .when("a node is added", addsNode()).after(SETTLE).then(bound("r-", 4))
+        .when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("r-", 4))
         .when("two workers crash", ends("Failed", "r-worker-0", "r-worker-1")).after(LONG).arrives(other("next"))
         .arrives(range(3, 5, i -> ofRay("r", "worker", i))).after(LONG).then(bound("next", 1)).then(bound("r-worker-3", 1)).then(evicted())
         .run();
@@ -244,7 +254,8 @@ class InferredGangsScenarioTest {
 
   @Test
   void othersEvictRaysSpareWorkersFirstAndThenItsWholeMinimum() {
-    cluster(3).when("submitted", create(rayCluster("r", 1))).arrives(ofRay("r", "head", 0)).arrives(range(0, 2, i -> ofRay("r", "worker", i)))
+    cluster(3).when("submitted", createAll(rayCluster("r", 1))).arrives(ofRay("r", "head", 0))
+        .arrives(range(0, 2, i -> ofRay("r", "worker", i)))
         .after(SETTLE).arrives(other("urgent-1").priority(10)).after(LONG).then(bound("r-head", 1)).then(bound("r-worker", 1))
         .arrives(other("urgent-2").priority(10)).after(LONG).then(bound("r-", 0)).run();
   }
@@ -252,7 +263,7 @@ class InferredGangsScenarioTest {
   @ParameterizedTest
   @ValueSource(strings = {"LeaderCreated", "LeaderReady"})
   void aLeaderWorkerSetRollsOutReplicaByReplicaOnAFullCluster(String policy) {
-    Scenario scenario = cluster(2, 2).when("submitted", create(leaderWorkerSet(2, policy, TEMPLATE), leaders(2)));
+    Scenario scenario = cluster(2, 2).when("submitted", createAll(leaderWorkerSet(2, policy, TEMPLATE), leaders(2)));
     for (int replica : List.of(0, 1)) {
       scenario = scenario.when("a replica", createLeader("old", replica).andThen(createWorkers("old", replica, 1))).after(SETTLE);
     }
@@ -287,7 +298,7 @@ class InferredGangsScenarioTest {
 
   @Test
   void aLeaderJoinsTheFirstSegmentOfItsWorkers() {
-    inRacks(2, 3).when("submitted", create(leaderWorkerSet(5, "LeaderCreated", IN_PAIRS), leaders(1)))
+    inRacks(2, 3).when("submitted", createAll(leaderWorkerSet(5, "LeaderCreated", IN_PAIRS), leaders(1)))
         .when("a replica", createLeader("r", 0).andThen(createWorkers("r", 0, 4))).after(SETTLE).then(bound("lws", 5))
         .then(stage -> assertThat(domains(stage, "lws-0-1", RACK)).containsExactly("b"))
         .then(inOneRack("lws-0-1", "lws-0-2")).then(inOneRack("lws-0-3", "lws-0-4")).run();

@@ -19,7 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** A simulation gives a distributed job in a queue the gang that the scheduler infers on a cluster. Each pod fills a node. */
 @Tag("slow")
 final class InferredGangsInSimulationTest {
-  private static final String SPEC = "spec: {schedulerName: berth, containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]}";
+  private static final String SPEC =
+      "spec: {schedulerName: berth, containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: 8}}}]}";
   private static final String TEMPLATE = "template: {" + SPEC + "}";
   private static final String IN_PAIRS = "{metadata: {annotations: {kai.scheduler/topology: t, kai.scheduler/segment-size: '2', "
       + "kai.scheduler/segment-topology-required-placement: rack}}, " + SPEC + "}";
@@ -71,9 +72,11 @@ final class InferredGangsInSimulationTest {
       story.add("""
           {apiVersion: v1, kind: Pod, %s, metadata: {name: j-%d,
             labels: {training.kubeflow.org/job-name: j, training.kubeflow.org/job-role: worker},
-            ownerReferences: [{apiVersion: kubeflow.org/v2beta1, kind: MPIJob, name: j, uid: j, controller: true}]}}""".formatted(SPEC, index));
+            ownerReferences: [{apiVersion: kubeflow.org/v2beta1, kind: MPIJob, name: j, uid: j, controller: true}]}}""".formatted(SPEC,
+          index));
     }
-    Path rules = Files.writeString(folder.resolve("rules.yaml"), "rules: [{group: kubeflow.org, versions: [v2beta1], kind: MPIJob, pods: []}]");
+    Path rules =
+        Files.writeString(folder.resolve("rules.yaml"), "rules: [{group: kubeflow.org, versions: [v2beta1], kind: MPIJob, pods: []}]");
     Path recording = folder.resolve("run.berth");
     story.run("record", folder, "--workload-rules=" + rules, "--out=" + recording);
 

@@ -83,7 +83,8 @@ public final class JobSetPods implements Operator {
   }
 
   private static boolean isExclusive(Map<String, String> annotations) {
-    return annotations.containsKey(AnnotationKeys.EXCLUSIVE_TOPOLOGY) && !annotations.containsKey(AnnotationKeys.EXCLUSIVE_BY_NODE_SELECTOR);
+    return annotations.containsKey(AnnotationKeys.EXCLUSIVE_TOPOLOGY)
+        && !annotations.containsKey(AnnotationKeys.EXCLUSIVE_BY_NODE_SELECTOR);
   }
 
   @Override

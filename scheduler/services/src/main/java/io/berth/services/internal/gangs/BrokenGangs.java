@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
  * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
  * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
  * {@linkplain Scaling scaled} is not broken. A {@linkplain StalledJobs stalled} gang is, while a job waits for its
- * room. A stalled single pod is evicted in the same way. An inferred gang that works below its minimum is broken only if it is stalled, and
- * none of its members runs.
+ * room. A stalled single pod is evicted in the same way. An inferred gang that works below its minimum is broken only if it is stalled,
+ * and none of its members runs.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.

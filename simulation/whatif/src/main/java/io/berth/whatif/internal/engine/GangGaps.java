@@ -147,7 +147,8 @@ final class GangGaps {
             warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
           } else if (format == GangFormat.KAI && !awaits && !annotations(owner.object()).containsKey(CustomWorkloads.ANNOTATED_MINIMUM)) {
             warn(owner, "is a gang only in a simulation",
-                Operators.lossOf(kind) != null ? "give it a queue" : "for berth run, set the argument waitForPodGrouper of " + format.plugin());
+                Operators.lossOf(kind) != null ? "give it a queue"
+                    : "for berth run, set the argument waitForPodGrouper of " + format.plugin());
           } else if (format != GangFormat.KAI && RayPods.ownsKind(kind) && !scheduler.equals(format.schedulerOfKubeRay())) {
             warn(owner, "asks for the scheduler " + scheduler + ", but KubeRay overwrites that with " + format.schedulerOfKubeRay(),
                 "use that name in the profile and the templates");

@@ -101,7 +101,8 @@ final class RuledRoles {
     ofWorkload.putAll(placementsIn(own.getMetadata().getAnnotations()));
     ofWorkload.put(AnnotationKeys.TOPOLOGY, ofWorkload.getOrDefault(CustomWorkloads.TOPOLOGY, ""));
     try {
-      var tree = new InferredTree(root, roles, ofWorkload, (node, _, required, preferred) -> node.topology(keys(required), keys(preferred)));
+      var tree =
+          new InferredTree(root, roles, ofWorkload, (node, _, required, preferred) -> node.topology(keys(required), keys(preferred)));
       PodGroupInfo leaf = tree.leafOf(seat);
       return leaf == null ? Resolution.NONE : new Resolution.Member(tree.root(), leaf);
     } catch (IllegalArgumentException e) {

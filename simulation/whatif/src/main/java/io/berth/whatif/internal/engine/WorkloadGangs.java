@@ -200,7 +200,7 @@ final class WorkloadGangs implements PodGroupSource, InferringSource, LifecycleE
     }
     List<Deployment> parts = requireNonNull(byObject.get(objectOf(own))).values().stream()
         .filter(part -> part.equals(own) || (isIn(part, gang) && !isByJob(part)))
-        .sorted(Comparator.comparing(this::rankOf).thenComparing(part -> part.getMetadata().getName())).toList();
+        .sorted(Comparator.comparingInt(this::rankOf).thenComparing(part -> part.getMetadata().getName())).toList();
     if (readsSegments(own) && parts.stream().anyMatch(RuledRoles::asksForSegments)) {
       return roles.inSegments(pod, own, parts, root(own, gang));
     }
@@ -227,7 +227,8 @@ final class WorkloadGangs implements PodGroupSource, InferringSource, LifecycleE
   }
 
   private boolean readsSegments(Deployment part) {
-    return formatOf(part) == GangFormat.INFERRED || (formatOf(part) == GangFormat.KAI && setup.awaitingOperators().contains(GangFormat.KAI));
+    return formatOf(part) == GangFormat.INFERRED
+        || (formatOf(part) == GangFormat.KAI && setup.awaitingOperators().contains(GangFormat.KAI));
   }
 
   @Override
