@@ -154,13 +154,13 @@ public final class MinResources {
   }
 
   /** Applies the rule to groups that have no object. If a function's answer for a pod changes, call {@link #readAgain}. */
-  void follow(String source, Function<PodInfo, @Nullable String> groupKey, Function<PodInfo, Resources> minimum) {
+  public void follow(String source, Function<PodInfo, @Nullable String> groupKey, Function<PodInfo, Resources> minimum) {
     sources.put(source, groupKey);
     inferringSources.put(source, minimum);
     openBooks();
   }
 
-  void readAgain(PodInfo pod) {
+  public void readAgain(PodInfo pod) {
     Charge<String> known = books().charge(pod.uid());
     if (known != null && known.key().equals(groupOf(pod))) {
       inferMinimum(known);
@@ -394,7 +394,7 @@ public final class MinResources {
   }
 
   /** Returns whether these first pods and the ones to come need more of a resource than all their nodes have. */
-  boolean exceedsNodes(List<PodInfo> first, Resources toCome) {
+  public boolean exceedsNodes(List<PodInfo> first, Resources toCome) {
     Resources needed = first.stream().map(pod -> pod.resources().onNode()).reduce(toCome, Resources::plus);
     UsableNodes nodes = usableNodes(handle.planning().currentSnapshot(), first, needed);
     return toCome.names().stream()

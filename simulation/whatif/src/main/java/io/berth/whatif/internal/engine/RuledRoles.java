@@ -16,7 +16,7 @@ import io.berth.objects.internal.workloads.GangSpec.Seat;
 import io.berth.objects.internal.workloads.LeaderWorkerSetPods;
 import io.berth.objects.internal.workloads.PodTemplate;
 import io.berth.objects.internal.workloads.RayPods;
-import io.berth.queues.internal.formats.InferredTree;
+import io.berth.queues.internal.inferred.InferredTree;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;

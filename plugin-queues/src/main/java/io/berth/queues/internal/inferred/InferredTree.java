@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import static java.util.Objects.requireNonNull;
 
@@ -10,6 +10,7 @@ import io.berth.objects.internal.workloads.GangSpec.InSegment;
 import io.berth.objects.internal.workloads.GangSpec.Leader;
 import io.berth.objects.internal.workloads.GangSpec.Role;
 import io.berth.objects.internal.workloads.GangSpec.Seat;
+import io.berth.queues.internal.formats.GroupObjects;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
@@ -7,6 +7,8 @@ import io.berth.queues.internal.accounting.Batch;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.Verdict;
+import io.berth.queues.internal.formats.JobSets;
+import io.berth.queues.internal.formats.MinResources;
 import io.berth.queues.internal.limits.Limits;
 import io.berth.resize.queues.Block;
 import io.berth.resize.queues.CapacityCheck;

@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ObjectRef;
@@ -20,6 +20,8 @@ import io.berth.objects.internal.workloads.Operators;
 import io.berth.objects.internal.workloads.RayPods;
 import io.berth.queues.internal.accounting.Batch;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.formats.JobSets;
+import io.berth.queues.internal.formats.MinResources;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.services.internal.base.FitCheckLink;

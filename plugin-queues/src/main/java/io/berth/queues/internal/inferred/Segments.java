@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import io.berth.objects.internal.AnnotationKeys;
 import java.util.Map;
@@ -6,17 +6,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * KAI's annotations that keep each so many workers in one domain. Source: docs/topology/segments.md, KAI-Scheduler v0.22.
+ * KAI's annotations that keep each so many workers in one domain. Source: the pod-grouper of KAI-Scheduler.
  *
  * @param required the level of the Topology that the pods of a segment must share, or the empty string
  */
-public record Segments(int size, String topology, String required, String preferred) {
+record Segments(int size, String topology, String required, String preferred) {
   /**
    * Reads the annotations of a template, and else those of its workload. Returns {@code null} if they ask for no segments.
    *
    * @throws IllegalArgumentException if the size is invalid
    */
-  public static @Nullable Segments of(Map<String, String> ofTemplate, Map<String, String> ofWorkload) {
+  static @Nullable Segments of(Map<String, String> ofTemplate, Map<String, String> ofWorkload) {
     UnaryOperator<String> value = key -> ofTemplate.getOrDefault(key, ofWorkload.getOrDefault(key, ""));
     String size = value.apply(AnnotationKeys.SEGMENT_SIZE);
     String topology = value.apply(AnnotationKeys.TOPOLOGY);

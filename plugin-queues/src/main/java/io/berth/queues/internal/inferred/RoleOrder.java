@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import io.berth.objects.internal.workloads.GangSpec;
 import io.berth.objects.internal.workloads.GangSpec.Order;

@@ -1,4 +1,4 @@
-package io.berth.queues.internal.formats;
+package io.berth.queues.internal.inferred;
 
 import static java.util.Objects.requireNonNull;
 
