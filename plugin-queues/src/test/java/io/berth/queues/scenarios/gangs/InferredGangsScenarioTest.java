@@ -134,7 +134,8 @@ class InferredGangsScenarioTest {
 
   @Test
   void aJobThatRunsWholeLosesNoPodToANewSchedulerOrAScaleDown() {
-    training(cluster(3).withStoredState(), pyTorchJob("a", 2), 2).when("a restart", InferredGangsScenarioTest::restart).after(LONG).then(evicted())
+    training(cluster(3).withStoredState(), pyTorchJob("a", 2), 2).when("a restart", InferredGangsScenarioTest::restart).after(LONG)
+        .then(evicted())
         .when("scaled down", stage -> stage.update(pyTorchJob("a", 1)).delete("a-worker-1")).after(LONG).then(bound("a", 2)).run();
   }
 
@@ -160,7 +161,8 @@ class InferredGangsScenarioTest {
   @Test
   void anInitializerTakesNoRoomForTheTrainersWhichStartWhole() {
     var set = jobSet("s", List.of(replicatedJob("init", 1, 1), dependsOn(replicatedJob("node", 1, 3), "init", "Complete")));
-    cluster(2).when("submitted", createAll(below("TrainJob", set)).andThen(starts("s", "init", 0, 1))).after(SETTLE).then(bound("s-init", 1))
+    cluster(2).when("submitted", createAll(below("TrainJob", set)).andThen(starts("s", "init", 0, 1))).after(SETTLE)
+        .then(bound("s-init", 1))
         .when("it ends", ends("Succeeded", "s-init-0-0").andThen(starts("s", "node", 0, 3))).after(SETTLE).then(bound("s-node", 0))
         .when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("s-node", 3))
         .when("a crash", ends("Failed", "s-node-0-2")).after(Duration.ofMinutes(15)).then(evicted("s-node-0-0", "s-node-0-1")).run();
@@ -181,7 +183,8 @@ class InferredGangsScenarioTest {
 
   @Test
   void aLaterWaveDoesNotWaitForAnEarlierOneThatHasEnded() {
-    leaderThenWorkers().when("it ends", ends("Succeeded", "s-leader-0-0")).after(LONG).when("a restart", InferredGangsScenarioTest::restart).after(SETTLE)
+    leaderThenWorkers().when("it ends", ends("Succeeded", "s-leader-0-0")).after(LONG).when("a restart", InferredGangsScenarioTest::restart)
+        .after(SETTLE)
         .when("the next wave", starts("s", "work", 0, 1).andThen(starts("s", "work", 1, 1))).after(SETTLE).then(bound("s-work", 2)).run();
   }
 
