@@ -44,6 +44,11 @@ final class AccountingInternals implements AccountingAccess {
   }
 
   @Override
+  public List<OwnerRef> readOwners(PodJob job) {
+    return job.readOwners();
+  }
+
+  @Override
   public ClaimCeilings ceilings(QueueAccounting accounting) {
     return accounting.ceilings();
   }

@@ -139,8 +139,7 @@ public final class PodJob {
     return owners.owners().isEmpty() ? null : owners.top().ref();
   }
 
-  /** Returns the owners whose metadata has been read, from the nearest to the top. */
-  public List<OwnerRef> readOwners() {
+  List<OwnerRef> readOwners() {
     return owners.owners().stream().filter(Owners.Owner::read).map(Owners.Owner::ref).toList();
   }
 

@@ -40,14 +40,6 @@ public interface EventSink<T> {
   default void resumed() {}
 
   /**
-   * Returns the part of a new version that the sink reads, so that a client need not keep the rest in memory. The result must have the same
-   * name, namespace, UID and resource version. It may be called on any thread, or not at all, so the sink must accept whole objects too.
-   */
-  default T reduce(T object) {
-    return object;
-  }
-
-  /**
    * The watch has ended for good.
    *
    * @param cause why, or {@code null} when it was closed by its owner

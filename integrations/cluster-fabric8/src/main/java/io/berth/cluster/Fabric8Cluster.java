@@ -12,6 +12,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.ExtraResources;
+import io.berth.framework.internal.ReducingSink;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.watches.ApiServerSession;
 import io.berth.objects.internal.watches.ApiServerSession.LeaseName;
@@ -207,7 +208,7 @@ public final class Fabric8Cluster implements ClusterSession, ApiServerSession {
 
   @Override
   public <T extends HasMetadata> Watch watch(WatchScope<T> scope, EventSink<T> sink) {
-    return watch(scope, sink::reduce, sink);
+    return watch(scope, sink instanceof ReducingSink<T> reducing ? reducing::reduce : UnaryOperator.identity(), sink);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.ReducingSink;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Views of the scheduler's services for one plugin. They {@linkplain PluginExceptions guard} the handlers and tasks that it passes in. */
 record PluginCallbacks(String plugin, SchedulingThread thread) {
   <T> EventSink<T> guard(EventSink<T> sink) {
+    if (sink instanceof ReducingSink<T> reducing) {
+      return PluginExceptions.<ReducingSink<T>>guarding(plugin, PluginExceptions.EVENT_HANDLER, ReducingSink.class, reducing);
+    }
     return PluginExceptions.guarding(plugin, PluginExceptions.EVENT_HANDLER, EventSink.class, sink);
   }
 

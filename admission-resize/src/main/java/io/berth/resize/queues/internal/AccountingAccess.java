@@ -6,6 +6,8 @@ import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.state.StoredParts;
+import io.berth.resize.queues.OwnerRef;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -34,6 +36,9 @@ public interface AccountingAccess {
 
   /** Returns the GPUs that these allocations take on their nodes, which for a share may be less than its charge. */
   BigDecimal roomOf(QueueAccounting accounting, List<AllocationResult> allocations);
+
+  /** Returns the job's owners whose metadata has been read, from the nearest to the top. */
+  List<OwnerRef> readOwners(PodJob job);
 
   ClaimCeilings ceilings(QueueAccounting accounting);
 

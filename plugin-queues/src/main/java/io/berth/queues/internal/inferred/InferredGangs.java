@@ -24,6 +24,7 @@ import io.berth.queues.internal.formats.JobSets;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.gangs.IndexedGroup;
@@ -148,7 +149,7 @@ public final class InferredGangs {
   }
 
   private static @Nullable OwnerRef shaperOf(PodJob job) {
-    return job.readOwners().stream().filter(owner -> has(owner, KindTrait.SHAPES_GANG)).findFirst().orElse(null);
+    return AccountingAccess.get().readOwners(job).stream().filter(owner -> has(owner, KindTrait.SHAPES_GANG)).findFirst().orElse(null);
   }
 
   private static boolean has(OwnerRef owner, KindTrait trait) {
@@ -166,15 +167,17 @@ public final class InferredGangs {
       return NONE;
     }
     GangSpec spec = specs.get(owner);
-    if (spec == null) {
-      return withoutSpec(pod, owner);
-    }
+    Answer answer = spec == null ? withoutSpec(pod, owner) : bySpec(pod, job, key, owner, spec);
+    return answer instanceof Answer.Waits && specs.isRefused(owner) ? NONE : answer; // no other spec will arrive
+  }
+
+  private Answer bySpec(PodInfo pod, PodJob job, String key, OwnerRef owner, GangSpec spec) {
     Seat seat = spec.roles().isEmpty() ? null : Operators.seatOf(pod, owner.kind(), spec);
     if (seat == null) {
       return NONE;
     }
     try {
-      return answer(pod, job, workload(key, owner, spec, job), seat);
+      return bySeat(pod, job, workload(key, owner, spec, job), seat);
     } catch (IllegalArgumentException e) {
       return new Answer.Waits(owner, owner + ": " + e.getMessage());
     }
@@ -185,11 +188,11 @@ public final class InferredGangs {
       fitCheck.doubt("the gang of " + owner);
       return NONE;
     }
-    return specs.isRefused(owner) || (specs.isListed(owner) && isBound(pod)) ? NONE
+    return specs.isListed(owner) && isBound(pod) ? NONE
         : new Answer.Waits(owner, "waiting for the spec of " + owner + ", which has not arrived yet or is deleted");
   }
 
-  private Answer answer(PodInfo pod, PodJob job, Workload workload, Seat seat) {
+  private Answer bySeat(PodInfo pod, PodJob job, Workload workload, Seat seat) {
     if (workload.inputs.spec().isSuspended() && !isBound(pod)) {
       return new Answer.Waits(workload.ref, workload.ref + " is suspended");
     }
@@ -209,7 +212,7 @@ public final class InferredGangs {
   }
 
   private static Loss lossOf(Workload workload, PodJob job) {
-    if (job.readOwners().stream().anyMatch(owner -> has(owner, KindTrait.NEEDS_ALL_PODS))) {
+    if (AccountingAccess.get().readOwners(job).stream().anyMatch(owner -> has(owner, KindTrait.NEEDS_ALL_PODS))) {
       return Loss.STOPS_WORK;
     }
     return workload.isByJob() ? Loss.CONCERNS_ONE_JOB : workload.inputs.spec().loss();

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
-import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.internal.ReducingSink;
 import io.berth.objects.internal.workloads.GangSpec;
 import io.berth.objects.internal.workloads.Operators;
 import io.berth.queues.internal.formats.GroupObjects;
@@ -62,7 +62,7 @@ final class WorkloadSpecs {
     return kindOf(workload).isListed;
   }
 
-  /** Returns whether the server lacks or refuses the workload's kind. */
+  /** Returns whether the server lacks or refuses the workload's kind, or its watch has failed for good. */
   boolean isRefused(OwnerRef workload) {
     return kindOf(workload).isRefused;
   }
@@ -80,7 +80,7 @@ final class WorkloadSpecs {
     return watch;
   }
 
-  private final class KindWatch implements EventSink<GenericKubernetesResource> {
+  private final class KindWatch implements ReducingSink<GenericKubernetesResource> {
     final String kind;
     final Map<String, Version> specs = new HashMap<>();
     boolean isListed;
@@ -107,6 +107,7 @@ final class WorkloadSpecs {
       Object spec = requireNonNullElse(object.getAdditionalProperties().get("spec"), Map.of());
       return spec instanceof GangSpec reduced ? reduced
           : requireNonNull(Operators.gangSpecOf(kind, Map.of("apiVersion", requireNonNullElse(object.getApiVersion(), ""), "spec", spec,
+              "status", requireNonNullElse(object.getAdditionalProperties().get("status"), Map.of()),
               "metadata", Map.of("annotations", requireNonNullElse(object.getMetadata().getAnnotations(), Map.of())))));
     }
 
@@ -146,16 +147,26 @@ final class WorkloadSpecs {
 
     @Override
     public void interrupted(WatchFailure failure) {
-      if (failure.isKindUnavailable() && !isRefused) {
-        LOG.warn("{}; the pods of a new {} are placed one by one", failure.message(), kind);
-        isRefused = true;
-        kindListeners.forEach(Runnable::run);
+      if (failure.isKindUnavailable()) {
+        refused(failure.message());
       } else if (failure.reason() == WatchFailure.Reason.ERROR) {
         LOG.warn("{}; the pods of a new {} wait", failure.message(), kind);
       }
     }
 
     @Override
-    public void stopped(@Nullable Throwable cause) {}
+    public void stopped(@Nullable Throwable cause) {
+      if (cause != null) {
+        refused("the watch has stopped: " + cause.getMessage());
+      }
+    }
+
+    private void refused(String cause) {
+      if (!isRefused) {
+        LOG.warn("{}; the pods of a new {} are placed one by one", cause, kind);
+        isRefused = true;
+        kindListeners.forEach(Runnable::run);
+      }
+    }
   }
 }

@@ -100,6 +100,16 @@ final class DistributedJobs {
         .label("training.kubeflow.org/" + (kind.equals("MPIJob") ? "job-role" : "replica-type"), role);
   }
 
+  static Job launcherJob(String mpiJob) {
+    return new JobBuilder().withNewMetadata().withNamespace("default").withName(mpiJob + "-launcher").withUid(mpiJob + "-launcher")
+        .withOwnerReferences(controller("MPIJob", mpiJob)).endMetadata().withNewSpec().endSpec().build();
+  }
+
+  static PodFixture launcher(String mpiJob) {
+    return pod(mpiJob + "-launcher").cpu("1").restartPolicy("OnFailure").ownerReference("batch/v1", "Job", mpiJob + "-launcher")
+        .label("training.kubeflow.org/job-name", mpiJob).label("training.kubeflow.org/job-role", "launcher");
+  }
+
   static Map<String, Object> replicatedJob(String name, int jobs, int pods) {
     return Map.of("name", name, "replicas", jobs, "template", Map.of("spec", Map.of("parallelism", pods, "template", TEMPLATE)));
   }
@@ -174,7 +184,7 @@ final class DistributedJobs {
     };
   }
 
-  private static PodFixture ofReplica(String set, int ordinal, String revision, int replica, int index) {
+  static PodFixture ofReplica(String set, int ordinal, String revision, int replica, int index) {
     String prefix = "leaderworkerset.sigs.k8s.io/";
     return pod(set + "-" + ordinal).uid(set + "-" + ordinal + revision).cpu("1").ownerReference("apps/v1", "StatefulSet", set)
         .label(prefix + "name", "lws").label(prefix + "group-index", "" + replica).label(prefix + "worker-index", "" + index)

@@ -11,11 +11,14 @@ import static io.berth.queues.scenarios.gangs.DistributedJobs.dependsOn;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.ends;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.job;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.jobSet;
+import static io.berth.queues.scenarios.gangs.DistributedJobs.launcher;
+import static io.berth.queues.scenarios.gangs.DistributedJobs.launcherJob;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.leaderWorkerSet;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.leaders;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.master;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.ofJob;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.ofRay;
+import static io.berth.queues.scenarios.gangs.DistributedJobs.ofReplica;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.pyTorchJob;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.pyTorchSpec;
 import static io.berth.queues.scenarios.gangs.DistributedJobs.range;
@@ -44,8 +47,10 @@ import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +148,33 @@ class InferredGangsScenarioTest {
   void aPyTorchJobBelowItsMinimumIsEvicted() {
     training(cluster(3), pyTorchJob("a", 2), 2).when("a crash", ends("Failed", "a-worker-1")).after(LONG)
         .then(evicted("a-master-0", "a-worker-0")).run();
+  }
+
+  @Test
+  void aJobWhoseMasterHasSucceededLosesNoWorkerToANewScheduler() {
+    training(cluster(3), pyTorchJob("a", 2), 2).when("the master ends", ends("Succeeded", "a-master-0")).after(LONG)
+        .when("a restart", InferredGangsScenarioTest::restart).after(LONG).then(evicted()).run();
+  }
+
+  @Test
+  void aJobStartsWhenItsLastSchedulingGateIsRemoved() {
+    cluster(2).when("submitted", createAll(pyTorchJob("a", 1))).arrives(master("a"), workers("a", 0, 1)[0].schedulingGates("kueue"))
+        .after(LONG).then(bound("a", 0))
+        .when("admitted", stage -> stage.changePod("a-worker-0", pod -> pod.editSpec().withSchedulingGates(List.of()).endSpec()))
+        .after(SETTLE).then(bound("a", 2)).run();
+  }
+
+  @Test
+  void theWorkersOfALauncherJobThatHasSucceededAreNotEvicted() {
+    var spec = Map.of("Launcher", Map.of("template", TEMPLATE), "Worker", Map.of("replicas", 2, "template", TEMPLATE));
+    var job = workload("MPIJob", "m", Map.of("mpiReplicaSpecs", spec));
+    var status = Map.of("conditions", List.of(Map.of("type", "Succeeded", "status", "True")));
+    cluster(3).when("submitted", createAll(job, launcherJob("m")))
+        .arrives(range(0, 2, i -> trainer("MPIJob", "m", "worker", i))).after(SETTLE).then(bound("m", 0))
+        .arrives(launcher("m")).after(SETTLE).then(bound("m", 3))
+        .when("it ends", ends("Succeeded", "m-launcher")).after(SETTLE)
+        .when("the operator reports that", stage -> stage.update(job.edit().addToAdditionalProperties("status", status).build()))
+        .when("a restart", InferredGangsScenarioTest::restart).after(LONG).then(evicted()).run();
   }
 
   private static GenericKubernetesResource mpiJob(String name) {
@@ -244,6 +276,46 @@ class InferredGangsScenarioTest {
         .after(Duration.ofMinutes(15)).then(stage -> assertThat(stage.world().removed()).hasSize(evictions)).run();
   }
 
+  @Test
+  void aSweepGoesOnWithoutItsFailedIndexes() {
+    Job sweep = job("s", "w", 0, Integer.MAX_VALUE).edit().editSpec().withParallelism(3).withCompletions(4).withBackoffLimitPerIndex(0)
+        .endSpec().build();
+    var template = Map.of("spec", Map.of("parallelism", 3, "completions", 4, "backoffLimitPerIndex", 0, "template", TEMPLATE));
+    cluster(3).when("submitted", createAll(jobSet("s", List.of(with(replicatedJob("w", 1, 3), "template", template))), sweep))
+        .arrives(range(0, 3, i -> ofJob("s", "w", 0, i))).after(SETTLE).then(bound("s-", 3))
+        .when("two indexes fail", ends("Failed", "s-w-0-0", "s-w-0-1")).arrives(ofJob("s", "w", 0, 3)).after(SETTLE)
+        .when("the Job reports them", stage -> stage.update(sweep.edit().editStatus().withFailedIndexes("0,1").endStatus().build()))
+        .after(Duration.ofMinutes(15)).then(bound("s-w-0-3", 1)).then(evicted()).run();
+  }
+
+  private static Scenario runningRayCluster(PodFixture head) {
+    return cluster(3).when("submitted", createAll(rayCluster("r", 1))).arrives(head, ofRay("r", "worker", 0)).after(SETTLE)
+        .then(bound("r-", 2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRayClusterThatGrowsBeyondTheNodesTakesWhatFits(boolean isHeadOfOtherScheduler) {
+    PodFixture head = ofRay("r", "head", 0);
+    runningRayCluster(isHeadOfOtherScheduler ? head.schedulerName("other").node("n0") : head)
+        .when("scaled up", stage -> stage.update(rayCluster("r", 4))).arrives(range(1, 4, i -> ofRay("r", "worker", i))).after(LONG)
+        .then(bound("r-worker", 2)).then(evicted()).run();
+  }
+
+  @Test
+  void aNewRayHeadJoinsTheWorkersThatRun() {
+    runningRayCluster(ofRay("r", "head", 0)).when("a crash", ends("Failed", "r-head-0")).after(LONG).arrives(ofRay("r", "head", 1))
+        .after(SETTLE).then(bound("r-head-1", 1)).then(evicted()).run();
+  }
+
+  @Test
+  void theNextClusterOfARayServiceIsAGangOfItsOwn() {
+    cluster(3).when("submitted", createAll(below("RayService", rayCluster("r", 1)))).arrives(ofRay("r", "head", 0), ofRay("r", "worker", 0))
+        .when("an upgrade", createAll(below("RayService", rayCluster("next", 1))[1]))
+        .arrives(ofRay("next", "head", 0), ofRay("next", "worker", 0)).after(LONG).then(bound("r-", 2)).then(bound("next", 0))
+        .when("a node is added", InferredGangsScenarioTest::addNode).after(SETTLE).then(bound("next", 2)).then(evicted()).run();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"RayJob", "RayService"})
   void aRayClusterStartsWithItsMinimumAndThenReplacesWorkersOneByOne(String owner) {
@@ -280,6 +352,13 @@ class InferredGangsScenarioTest {
     scenario.then(bound("next", 0)).run();
   }
 
+  @Test
+  void aReplicaKeepsTheSizeOfItsRevision() {
+    cluster(2).when("submitted", createAll(leaderWorkerSet(4, "LeaderCreated", TEMPLATE), leaders(1)))
+        .arrives(ofReplica("lws", 0, "old", 0, 0).annotation(AnnotationKeys.LEADER_WORKER_SIZE, "1")).after(SETTLE).then(bound("lws", 1))
+        .run();
+  }
+
   private static Scenario inRacks(int... sizes) {
     var topology = new SpecObject.KaiTopology();
     topology.setMetadata(new ObjectMetaBuilder().withName("t").build());
@@ -297,6 +376,24 @@ class InferredGangsScenarioTest {
     training(inRacks(1, 3, 1), job, 4).then(bound("a", 0)).run();
     training(inRacks(1, 2, 2), job, 4).then(bound("a", 5)).then(inOneRack("a-worker-0", "a-worker-1"))
         .then(inOneRack("a-worker-2", "a-worker-3")).run();
+  }
+
+  @Test
+  void theSegmentsOfAnMpiJobLeaveOutALauncherThatWorks() {
+    var spec = Map.of("Launcher", Map.of("template", TEMPLATE), "Worker", Map.of("replicas", 4, "template", IN_PAIRS));
+    var job = workload("MPIJob", "m", Map.of("runLauncherAsWorker", true, "mpiReplicaSpecs", spec));
+    inRacks(1, 2, 2).when("submitted", createAll(job, launcherJob("m")))
+        .arrives(launcher("m")).arrives(range(1, 5, i -> trainer("MPIJob", "m", "worker", i))).after(SETTLE).then(bound("m", 5))
+        .then(inOneRack("m-worker-1", "m-worker-2")).then(inOneRack("m-worker-3", "m-worker-4")).run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3, 0", "2, 2, 4"})
+  void eachJobOfAJobSetHasItsOwnSegments(int firstRack, int secondRack, int pods) {
+    var jobs = with(replicatedJob("w", 2, 2), "template", Map.of("spec", Map.of("parallelism", 2, "template", IN_PAIRS)));
+    inRacks(firstRack, secondRack)
+        .when("submitted", createAll(below("TrainJob", jobSet("s", List.of(jobs)))).andThen(starts("s", "w", 0, 2)))
+        .when("the other Job", starts("s", "w", 1, 2)).after(SETTLE).then(bound("s-", pods)).run();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.ReducingSink;
 import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A watch that a plugin has opened while the scheduler runs. It calls the plugin's sink on the scheduler's thread until it is closed. */
-final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEvents.Watch {
+final class ExtraWatch<T extends HasMetadata> implements ReducingSink<T>, ClusterEvents.Watch {
   final WatchScope<T> scope;
   private final EventSink<T> sink;
   private final Executor thread;
@@ -93,7 +94,8 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
 
   @Override
   public T reduce(T object) {
-    return requireNonNullElse(sink.reduce(object), object); // the guard returns null after an exception
+    // The guard returns null after an exception.
+    return sink instanceof ReducingSink<T> reducing ? requireNonNullElse(reducing.reduce(object), object) : object;
   }
 
   @Override

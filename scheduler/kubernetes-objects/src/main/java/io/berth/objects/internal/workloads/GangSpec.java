@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pods that a workload's spec asks for, as far as they shape its gangs. {@link Operators#gangSpecOf} reads it.
  *
- * @param roles each after the roles that it waits for, and the leading one first. Empty if the spec shows no pods
+ * @param roles each after the roles that it waits for, and the leading one first. Empty if the workload needs no pods
  * @param annotations the workload's {@link #GANG_ANNOTATIONS}
  */
 public record GangSpec(List<Role> roles, Loss loss, boolean isSuspended, Map<String, String> annotations) {

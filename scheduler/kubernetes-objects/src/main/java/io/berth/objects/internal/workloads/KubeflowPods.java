@@ -46,10 +46,14 @@ public final class KubeflowPods implements Operator {
   /** A smaller minimum spares workers only. It counts the master or launcher, unless that waits for the workers. */
   @Override
   public GangSpec gangSpecOf(String kind, Fields object) {
+    if (hasFinished(object)) {
+      return GangSpec.of(object, List.of(), Loss.STOPS_WORK, false);
+    }
     Fields spec = object.object("spec");
     boolean isMpi = kind.equals("MPIJob");
-    Fields leader = isMpi ? spec.object("mpiReplicaSpecs", "Launcher") : spec.object("pytorchReplicaSpecs", "Master");
-    Fields workers = spec.object(isMpi ? "mpiReplicaSpecs" : "pytorchReplicaSpecs", "Worker");
+    Fields types = spec.object(isMpi ? "mpiReplicaSpecs" : "pytorchReplicaSpecs");
+    Fields leader = replicaSpec(types, isMpi ? "Launcher" : "Master");
+    Fields workers = replicaSpec(types, "Worker");
     boolean waits = workers.has("template") && spec.text("launcherCreationPolicy").equals("WaitForWorkersReady");
     int leaders = leader.has("template") ? leader.count("replicas", 1) : 0;
     int least = spec.object("runPolicy", "schedulingPolicy")
@@ -67,6 +71,18 @@ public final class KubeflowPods implements Operator {
       roles.add(waits ? roles.size() : 0, Role.of(name, leaders, leaders, false, PodTemplate.of(leader.object("template")), order));
     }
     return GangSpec.of(object, roles, Loss.STOPS_WORK, spec.object("runPolicy").isTrue("suspend"));
+  }
+
+  /** The workers of a finished job may stay, although its launcher or master is gone. They are no broken gang. */
+  private static boolean hasFinished(Fields job) {
+    return job.object("status").objects("conditions").stream()
+        .anyMatch(condition -> Set.of("Succeeded", "Failed").contains(condition.text("type")) && condition.text("status").equals("True"));
+  }
+
+  /** The Training Operator accepts a type in any case. */
+  private static Fields replicaSpec(Fields types, String type) {
+    return types.object(types.has(type) ? type
+        : types.values().keySet().stream().map(String::valueOf).filter(type::equalsIgnoreCase).sorted().findFirst().orElse(type));
   }
 
   /** A launcher that works too takes the index 0, so its workers are numbered from 1. */

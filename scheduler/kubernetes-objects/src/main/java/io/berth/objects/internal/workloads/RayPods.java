@@ -33,7 +33,8 @@ public final class RayPods implements Operator {
   public static final String HOST_INDEX_LABEL = "ray.io/replica-host-index";
   private static final String NODE_TYPE_LABEL = "ray.io/node-type";
 
-  private static final String HEAD = "head";
+  /** The role of a cluster's head. */
+  public static final String HEAD = "head";
   private static final String WORKERS = "workers";
   private static final Map<String, Set<String>> DELETED_ROLES =
       Map.of("DeleteCluster", Set.of(HEAD, WORKERS), "DeleteSelf", Set.of(HEAD, WORKERS), "DeleteWorkers", Set.of(WORKERS));

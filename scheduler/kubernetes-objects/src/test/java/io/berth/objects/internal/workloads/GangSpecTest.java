@@ -23,6 +23,7 @@ class GangSpecTest {
     "PyTorchJob | master 1, worker 1 | elasticPolicy: {minReplicas: 2}, " + TORCH,
     "PyTorchJob | master 1, worker 2 | elasticPolicy: {minReplicas: 2}, runPolicy: {schedulingPolicy: {minAvailable: 3}}, " + TORCH,
     "PyTorchJob | master 1, worker 4 | runPolicy: {schedulingPolicy: {minAvailable: 99999999999}}, " + TORCH,
+    "PyTorchJob | master 1, worker 1 | pytorchReplicaSpecs: {Master: {template: {}}, worker: {template: {}}}",
     "MPIJob | launcher 1, worker 2 | runPolicy: {schedulingPolicy: {minAvailable: 3}}, " + MPI,
     "MPIJob | worker 4, launcher 1 | launcherCreationPolicy: 'WaitForWorkersReady', " + MPI,
     "RayCluster | head 1, group g 6 | " + RAY + "numOfHosts: 2}]",

@@ -217,7 +217,11 @@ public final class PodGroupIndex implements PodGroups {
     if (state == null || !state.goesOn()) {
       pasts.values().removeIf(runs -> !runs.awaitPods());
     }
+    boolean hadFailedIndexes = failedIndexesByJob.containsKey(uid);
     failedIndexesByJob.compute(uid, (key, before) -> state == null || state.failedIndexes().isEmpty() ? null : state.failedIndexes());
+    if (hadFailedIndexes != failedIndexesByJob.containsKey(uid)) {
+      byRun.getOrDefault(uid, Set.of()).stream().filter(member -> member.part.stage() != null).forEach(this::mark);
+    }
     affected.forEach(IndexedGroup::recount);
     if (!affected.isEmpty()) {
       wakeUps.post();
@@ -711,7 +715,9 @@ public final class PodGroupIndex implements PodGroups {
 
   private void join(Member member, PodGroupSource source, PodGroupSource.Resolution.Member found) {
     InferringSource.Inference inferred = source instanceof InferringSource inferring ? inferring.inferenceOf(member.pod) : null;
-    Waves.Stage stage = inferred == null ? null : new Waves.Stage(inferred.neededRoles(), member.succeeded);
+    Waves.Stage stage = inferred == null ? null
+        : new Waves.Stage(inferred.neededRoles(), member.succeeded,
+            inferred.loss() != GangSpec.Loss.STOPS_WORK && failedIndexesByJob.containsKey(WatchedJobs.jobOf(member.pod)));
     member.part = Subdivisions.Part.of(member.pod, found.leaf(), source, stage);
     if (!member.hasArrived && awaitsSiblings(member, idOf(source, found), found.root())) {
       return;

@@ -156,13 +156,13 @@ final class Scaling {
     return isShort ? subgroups.stream().collect(Collectors.toMap(PodGroupInfo::toString, node -> node.count(group::placedIn))) : Map.of();
   }
 
-  /** Returns the tree that needs its first subgroup, the {@link #remaining} members of the others, and the smallest missing replica. */
+  /** Returns the tree that needs the head, the {@link #remaining} members of the others, and the smallest missing replica. */
   private PodGroupInfo shrink(PodGroupInfo root) {
     ToIntFunction<PodGroupInfo> kept = node -> Math.min(node.minPods(), remaining.getOrDefault(node.toString(), 0));
     int replica = root.children().stream().filter(node -> kept.applyAsInt(node) < node.minPods())
         .mapToInt(node -> node.children().stream().mapToInt(PodGroupInfo::minPods).max().orElse(1)).min().orElse(0);
     List<PodGroupInfo> subgroups = root.children().stream()
-        .map(node -> node.equals(root.children().getFirst()) ? node : Waves.copyOf(node, kept.applyAsInt(node), node.children())).toList();
+        .map(node -> node.kind().equals(RayPods.HEAD) ? node : Waves.copyOf(node, kept.applyAsInt(node), node.children())).toList();
     return Waves.copyOf(root, root.children().stream().mapToInt(kept).sum() + replica, subgroups);
   }
 

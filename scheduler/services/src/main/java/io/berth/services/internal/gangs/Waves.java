@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>A <em>wave</em> is the roles that an operator creates together. It is needed from its first member on, and so starts whole.
  *   <li>A leaf with a succeeded member needs no more pods than it has. Its Jobs may have ended long before another wave is created.
+ *   <li>The same holds if one of its Jobs goes on with failed indexes, which get no further pod.
  * </ul>
  *
  * <p>For example, an MPIJob creates its launcher when its four workers are ready. The gang needs four pods, and five once the launcher
@@ -23,19 +24,22 @@ final class Waves {
   /** The members that have not succeeded, by the roles that they need. */
   private final Map<Set<String>, Integer> byNeededRoles = new HashMap<>();
   private final Map<String, Integer> unfinishedByLeaf = new HashMap<>();
-  private final Map<String, Integer> succeededByLeaf = new HashMap<>();
+  /** The members that show that their leaf has lost pods for good. */
+  private final Map<String, Integer> shortenedByLeaf = new HashMap<>();
 
   /** A member's part in the waves. See {@link InferringSource.Inference} for the roles. */
-  record Stage(Set<String> neededRoles, boolean hasSucceeded) {}
+  record Stage(Set<String> neededRoles, boolean hasSucceeded, boolean hasFailedIndexes) {}
 
   /** Adds or removes a member, and returns whether that may change the minimums. */
   boolean tally(String leaf, Stage stage, int difference) {
-    add(stage.hasSucceeded ? succeededByLeaf : unfinishedByLeaf, leaf, difference);
+    boolean shortens = stage.hasSucceeded || stage.hasFailedIndexes;
+    add(shortenedByLeaf, leaf, shortens ? difference : 0);
+    add(unfinishedByLeaf, leaf, stage.hasSucceeded ? 0 : difference);
     int waves = byNeededRoles.size();
     if (!stage.hasSucceeded && !stage.neededRoles.isEmpty()) {
       add(byNeededRoles, stage.neededRoles, difference);
     }
-    return waves != byNeededRoles.size() || stage.hasSucceeded || succeededByLeaf.containsKey(leaf);
+    return waves != byNeededRoles.size() || shortens || shortenedByLeaf.containsKey(leaf);
   }
 
   private static <K> void add(Map<K, Integer> counts, K key, int difference) {
@@ -45,7 +49,7 @@ final class Waves {
 
   PodGroupInfo apply(PodGroupInfo declared) {
     if (byNeededRoles.isEmpty()) {
-      return succeededByLeaf.isEmpty() ? declared : apply(declared, _ -> true);
+      return shortenedByLeaf.isEmpty() ? declared : apply(declared, _ -> true);
     }
     return apply(declared, byNeededRoles.keySet().stream().flatMap(Set::stream).collect(Collectors.toSet())::contains);
   }
@@ -54,7 +58,7 @@ final class Waves {
     if (!node.children().isEmpty()) {
       return copyOf(node, node.minPods(), node.children().stream().map(child -> apply(child, isNeeded)).toList());
     }
-    int most = succeededByLeaf.containsKey(node.toString()) ? unfinishedByLeaf.getOrDefault(node.toString(), 0) : node.minPods();
+    int most = shortenedByLeaf.containsKey(node.toString()) ? unfinishedByLeaf.getOrDefault(node.toString(), 0) : node.minPods();
     return copyOf(node, isNeeded.test(node.kind()) ? Math.min(most, node.minPods()) : 0, List.of());
   }
 
