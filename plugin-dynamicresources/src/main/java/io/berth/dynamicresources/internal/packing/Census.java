@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +28,7 @@ final class Census {
   private final Handle handle;
   private final ShapeReader reader;
   private final Usage<Boolean> candidates;
-  private final Set<String> unread = new LinkedHashSet<>();
+  private final SequencedSet<String> unread = new LinkedHashSet<>();
   private final Map<String, Member> members = new HashMap<>();
   private final Map<Shape, Integer> podsByShape = new LinkedHashMap<>();
   private final Map<Size, Integer> podsBySize = new HashMap<>();
@@ -69,12 +69,12 @@ final class Census {
 
   /** Reads the pods that have changed, and returns the mix. It is the same object until enough pods have changed. */
   Mix mix() {
-    for (String uid : unread) {
+    while (!unread.isEmpty()) { // clear() would cost as much as the largest set so far
+      String uid = unread.removeFirst();
       Charge<Boolean> charge = candidates.charge(uid);
       Member member = charge == null ? null : read(charge.pod());
       replace(member == null ? members.remove(uid) : members.put(uid, member), member);
     }
-    unread.clear();
     if (changesUntilNewMix < 0) {
       mix = Mix.of(podsByShape);
       changesUntilNewMix = members.size() / PODS_PER_CHANGE;

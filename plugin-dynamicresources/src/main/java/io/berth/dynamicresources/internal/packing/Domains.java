@@ -3,13 +3,12 @@ package io.berth.dynamicresources.internal.packing;
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.services.internal.ports.ClusterFacts;
-import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -23,31 +22,55 @@ import java.util.function.Function;
 final class Domains {
   /** For nodes without a level's label. */
   private static final Use OUTSIDE = new Use(1, 1);
-  private static final Use NONE = new Use(0, 0);
 
   private final Handle handle;
   private final ClusterFacts clusterFacts;
   private final Map<String, Counted> byNode = new HashMap<>();
   /** By the values of the levels' labels, from the widest down to the domain. */
   private final Map<List<String>, Use> byDomain = new HashMap<>();
-  private final Set<String> changed = new HashSet<>();
+  private final SequencedSet<String> changed = new LinkedHashSet<>();
   /** The rollback of a trial reports the nodes whose pods it restores, but not those of which it restores only devices. */
   private final Set<String> readInTrial = new HashSet<>();
   private List<String> levels = List.of();
 
-  /** GPUs in millionths. */
-  private record Use(long used, long size) {
-    Use plus(Use other, int sign) {
-      return new Use(used + sign * other.used, size + sign * other.size);
+  /** The sums of a domain's nodes, with GPUs in millionths. */
+  private static final class Use {
+    long used;
+    long size;
+    int nodes;
+
+    Use(long used, long size) {
+      this.used = used;
+      this.size = size;
     }
 
+    /** Compares the cross products, which need more than 64 bits. */
     int compareFraction(Use other) {
-      return BigInteger.valueOf(used).multiply(BigInteger.valueOf(other.size))
-          .compareTo(BigInteger.valueOf(other.used).multiply(BigInteger.valueOf(size)));
+      int high = Long.compare(Math.multiplyHigh(used, other.size), Math.multiplyHigh(other.used, size));
+      return high == 0 ? Long.compareUnsigned(used * other.size, other.used * size) : high;
     }
   }
 
-  private record Counted(List<String> path, Use use) {}
+  /** A node's domains. The natural order has the fullest first, and is not consistent with equals. */
+  static final class Place implements Comparable<Place> {
+    private final Use[] narrowestFirst;
+
+    private Place(Use[] narrowestFirst) {
+      this.narrowestFirst = narrowestFirst;
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      int order = 0;
+      for (int i = 0; order == 0 && i < narrowestFirst.length; i++) {
+        order = other.narrowestFirst[i].compareFraction(narrowestFirst[i]);
+      }
+      return order;
+    }
+  }
+
+  /** The GPUs with which a node is in the sums of its domains. */
+  private record Counted(List<String> path, long used, long size, Place place) {}
 
   Domains(Handle handle, ClusterFacts clusterFacts) {
     this.handle = handle;
@@ -78,20 +101,17 @@ final class Domains {
       changed.addAll(readInTrial);
       readInTrial.clear();
     }
-    for (String name : changed) {
+    while (!changed.isEmpty()) { // clear() would cost as much as the largest set so far
+      String name = changed.removeFirst();
       Counted before = byNode.remove(name);
       if (before != null) {
-        count(before, -1);
+        subtract(before);
       }
       NodeInfo node = handle.snapshot().node(name);
       if (node != null) {
-        NodeState state = states.apply(node);
-        var after = new Counted(pathOf(node), new Use(state.size() - state.free(), state.size()));
-        byNode.put(name, after);
-        count(after, 1);
+        byNode.put(name, add(pathOf(node), states.apply(node)));
       }
     }
-    changed.clear();
     return !levels.isEmpty();
   }
 
@@ -99,39 +119,39 @@ final class Domains {
     return levels.stream().takeWhile(node.labels()::containsKey).map(level -> node.labels().getOrDefault(level, "")).toList();
   }
 
-  private void count(Counted node, int sign) {
+  private Counted add(List<String> path, NodeState node) {
+    long used = node.size() - node.free();
+    for (int depth = 1; depth <= path.size(); depth++) {
+      Use domain = byDomain.computeIfAbsent(path.subList(0, depth), _ -> new Use(0, 0));
+      domain.used += used;
+      domain.size += node.size();
+      domain.nodes++;
+    }
+    return new Counted(path, used, node.size(), placeAt(path));
+  }
+
+  private void subtract(Counted node) {
     for (int depth = 1; depth <= node.path.size(); depth++) {
-      List<String> domain = node.path.subList(0, depth);
-      byDomain.put(domain, byDomain.getOrDefault(domain, NONE).plus(node.use, sign));
-      byDomain.remove(domain, NONE);
+      byDomain.computeIfPresent(node.path.subList(0, depth), (_, domain) -> {
+        domain.used -= node.used;
+        domain.size -= node.size;
+        domain.nodes--;
+        return domain.nodes == 0 ? null : domain;
+      });
     }
   }
 
-  /** Returns the order of nodes with GPUs, those in the fullest domain first. */
-  Comparator<NodeInfo> fullestFirst() {
-    Map<List<String>, List<Use>> known = new HashMap<>();
-    Function<NodeInfo, List<Use>> uses = node -> {
-      Counted counted = byNode.get(node.name());
-      return known.computeIfAbsent(counted == null ? pathOf(node) : counted.path, this::narrowestFirst);
-    };
-    return Comparator.comparing(uses, Domains::compare).reversed();
+  /** Returns the domains of a node with GPUs, after {@link #update}. */
+  Place placeOf(NodeInfo node) {
+    Counted counted = byNode.get(node.name());
+    return counted == null ? placeAt(pathOf(node)) : counted.place;
   }
 
-  private List<Use> narrowestFirst(List<String> path) {
-    List<Use> uses = new ArrayList<>();
-    for (int depth = levels.size(); depth > 0; depth--) {
-      uses.add(depth > path.size() ? OUTSIDE : byDomain.getOrDefault(path.subList(0, depth), NONE));
+  private Place placeAt(List<String> path) {
+    var uses = new Use[levels.size()];
+    for (int depth = 1; depth <= uses.length; depth++) {
+      uses[uses.length - depth] = depth > path.size() ? OUTSIDE : byDomain.getOrDefault(path.subList(0, depth), new Use(0, 0));
     }
-    return uses;
-  }
-
-  private static int compare(List<Use> one, List<Use> other) {
-    for (int i = 0; i < one.size(); i++) {
-      int order = one.get(i).equals(other.get(i)) ? 0 : one.get(i).compareFraction(other.get(i));
-      if (order != 0) {
-        return order;
-      }
-    }
-    return 0;
+    return new Place(uses);
   }
 }

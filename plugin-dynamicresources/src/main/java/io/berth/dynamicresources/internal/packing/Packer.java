@@ -225,7 +225,7 @@ public final class Packer implements NodeChanges.Listener {
       synchronized (Packer.this) {
         Function<NodeInfo, NodeState> states = node -> current.cachedRoomOf(node, this::read).state;
         if (prefersFullNodes && cacheable && domains.update(states)) {
-          Ranking.breakTie(scores, node -> !states.apply(node).gpus().isEmpty(), domains.fullestFirst());
+          Ranking.breakTie(scores, node -> !states.apply(node).gpus().isEmpty(), domains);
         }
       }
     }

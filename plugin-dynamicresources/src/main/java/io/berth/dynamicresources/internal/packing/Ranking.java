@@ -4,16 +4,13 @@ import io.berth.framework.NodeScoreList;
 import io.berth.framework.ScorePlugin;
 import io.berth.framework.model.NodeInfo;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The order of nodes. A raw score holds four criteria in its bits, and the lowest is best:
@@ -89,19 +86,37 @@ final class Ranking {
     return raw >> LOSS_SHIFT << LOSS_SHIFT | Math.min(1, raw >> FREE_SHIFT & FIELD);
   }
 
-  /** Leaves the score 100 only to the first of the best nodes in this order. All other nodes lose a point, so they keep their order. */
-  static void breakTie(NodeScoreList scores, Predicate<NodeInfo> hasGpus, Comparator<NodeInfo> order) {
-    List<NodeInfo> best =
-        IntStream.range(0, scores.size()).filter(i -> scores.get(i) == ScorePlugin.MAX_NODE_SCORE).mapToObj(scores::node).toList();
-    if (best.size() < 2 || !hasGpus.test(best.get(0))) {
+  /** Leaves the score 100 only to the best nodes in the fullest domains. All other nodes lose a point, so they keep their order. */
+  static void breakTie(NodeScoreList scores, Predicate<NodeInfo> hasGpus, Domains domains) {
+    int firstBest = nextBest(scores, 0);
+    if (nextBest(scores, firstBest + 1) >= scores.size() || !hasGpus.test(scores.node(firstBest))) {
       return;
     }
-    NodeInfo first = Collections.min(best, order);
-    for (int i = 0; i < scores.size(); i++) {
-      if (scores.get(i) < ScorePlugin.MAX_NODE_SCORE || order.compare(scores.node(i), first) > 0) {
-        scores.set(i, Math.max(0, scores.get(i) - 1));
+    Domains.Place fullest = domains.placeOf(scores.node(firstBest));
+    var winners = new BitSet(scores.size());
+    for (int i = firstBest; i < scores.size(); i = nextBest(scores, i + 1)) {
+      Domains.Place place = domains.placeOf(scores.node(i));
+      int order = place.compareTo(fullest);
+      if (order < 0) {
+        fullest = place;
+        winners.clear();
+      }
+      if (order <= 0) {
+        winners.set(i);
       }
     }
+    for (int i = winners.nextClearBit(0); i < scores.size(); i = winners.nextClearBit(i + 1)) {
+      scores.set(i, Math.max(0, scores.get(i) - 1));
+    }
+  }
+
+  /** Returns the first position from this one on that has the score 100, or a position beyond the list. */
+  private static int nextBest(NodeScoreList scores, int from) {
+    int position = from;
+    while (position < scores.size() && scores.get(position) < ScorePlugin.MAX_NODE_SCORE) {
+      position++;
+    }
+    return position;
   }
 
   private static long scoreOfRank(int rank, int worst) {
