@@ -178,7 +178,7 @@ public final class DynamicResources
     gateAdvice = new GateAdvice(handle, services.shareRules, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     queueRules = services.queueRules;
-    signatures = new FilterSignatures(manager, extendedResources, queueRules);
+    signatures = new FilterSignatures(manager, trial, extendedResources, queueRules);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter, trial);
     reserve = new ClaimReserve(manager, extendedResources, handle, services.queueRules);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);

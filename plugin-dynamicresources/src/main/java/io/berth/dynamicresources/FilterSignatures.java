@@ -25,12 +25,14 @@ final class FilterSignatures {
   private static final Object NO_CLASS = new Object();
 
   private final DeviceManager manager;
+  private final TrialClaims trial;
   private final ExtendedResources extendedResources;
   private final Supplier<QueueRules> queueRules;
 
-  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources, Supplier<QueueRules> queueRules) {
+  FilterSignatures(DeviceManager manager, TrialClaims trial, ExtendedResources extendedResources, Supplier<QueueRules> queueRules) {
     this.queueRules = queueRules;
     this.manager = manager;
+    this.trial = trial;
     this.extendedResources = extendedResources;
   }
 
@@ -68,10 +70,10 @@ final class FilterSignatures {
   }
 
   private boolean isUpToDate(CycleState cycle, ClaimsState state, DeviceSearch search) {
-    return search.pools() == manager.pools()
+    return search.pools() == manager.pools() && trial.differsOnlyOnChangedNodes()
         && manager.preemption().allocated(cycle, state.demand()) == state.demand().allocated()
-        && (state.demand().allocated() == manager.allocated() || !state.kept().equals(KeptDevices.NONE))
-        && state.demand().booked() == manager.claims().booked();
+        && (state.demand().allocated() == trial.allocated() || !state.kept().equals(KeptDevices.NONE))
+        && state.demand().booked() == trial.booked();
   }
 
   private static boolean asksForAll(DeviceRequest request) {

@@ -9,6 +9,7 @@ import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.allocator.ClaimDevices;
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
+import io.berth.dynamicresources.slices.DeviceId;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
@@ -53,6 +54,7 @@ final class TrialClaims {
   private final Map<String, ClaimDevices> found = new HashMap<>();
   private @Nullable AllocatedState allocated;
   private @Nullable PersistentMap<String, ClaimAllocation> booked;
+  private boolean hasHiddenChanges;
 
   TrialClaims(DeviceManager manager, ExtendedResources extendedResources, Handle handle, HeldRoom held) {
     this.held = held;
@@ -68,6 +70,14 @@ final class TrialClaims {
 
   PersistentMap<String, ClaimAllocation> booked() {
     return requireNonNullElse(booked, held.view().assumes(Assumption.EMPTY_CLUSTER) ? PersistentMap.empty() : manager.claims().booked());
+  }
+
+  /**
+   * Returns whether each node without a new pod has the same free devices as in the cluster. A node with a new pod has a new {@link
+   * NodeInfo} until the rollback, so the trial can then share cached Filter results with the cluster.
+   */
+  boolean differsOnlyOnChangedNodes() {
+    return !hasHiddenChanges && !held.view().assumes(Assumption.EMPTY_CLUSTER);
   }
 
   boolean hasPlaced(PodInfo pod) {
@@ -130,6 +140,7 @@ final class TrialClaims {
   }
 
   void deallocate(ClaimInfo claim) {
+    hasHiddenChanges = true; // the claim's pods may have left their nodes before the trial
     allocated = allocated().without(Objects.requireNonNull(booked().get(claim.uid())).taken());
     booked = booked().without(claim.uid());
     found.remove(claim.uid());
@@ -183,7 +194,7 @@ final class TrialClaims {
     Iterator<ClaimDevices> results = chosen == null ? Collections.emptyIterator() : ClaimDevices.of(chosen.allocated()).iterator();
     for (ClaimInfo claim : results.hasNext() ? state.joined() : List.<ClaimInfo>of()) {
       deallocate(claim);
-      allocate(claim, results.next());
+      allocate(claim, results.next(), pod.nodeName());
     }
     List<ClaimInfo> claims = IntStream.range(0, state.size()).mapToObj(state::claim).toList();
     claimsOfPlacedPods.put(pod.uid(), claims);
@@ -194,16 +205,20 @@ final class TrialClaims {
       placedConsumers.merge(claim.uid(), 1, Integer::sum);
       // The claim for extended resources is the last one, and has no result on a node that needs none.
       if (!claim.isAllocated() && results.hasNext()) {
-        allocate(claim, results.next());
+        allocate(claim, results.next(), pod.nodeName());
       }
     }
   }
 
-  private void allocate(ClaimInfo claim, ClaimDevices devices) {
+  private void allocate(ClaimInfo claim, ClaimDevices devices, String node) {
     ClaimAllocation allocation = Objects.requireNonNull(change(claim, devices.found().results().get(devices.index())).allocation());
     allocated = allocated().with(allocation.taken());
     booked = booked().with(claim.uid(), allocation);
     found.put(claim.uid(), devices);
+    Set<String> ownNode = Set.of(node);
+    for (DeviceId device : allocation.taken().ids()) {
+      hasHiddenChanges = hasHiddenChanges || !ownNode.equals(manager.pools().nodesOf(device.poolId()));
+    }
   }
 
   private ClaimInfo change(ClaimInfo claim, @Nullable AllocationResult allocation) {
@@ -231,5 +246,6 @@ final class TrialClaims {
     found.clear();
     allocated = null;
     booked = null;
+    hasHiddenChanges = false;
   }
 }

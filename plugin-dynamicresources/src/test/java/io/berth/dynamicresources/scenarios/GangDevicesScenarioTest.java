@@ -19,6 +19,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -59,6 +60,16 @@ class GangDevicesScenarioTest {
   void aMemberThatPassesByACachedResultTakesItsDeviceInTheSearch() {
     Scenario cached = cluster(3).gate(FeatureGates.DRA_PREEMPTION, false).with(group("g", 3));
     arrive(cached, "single", 1, name -> user(name, 10, name)).after(SETTLE);
+    arrive(cached, "g", 3, GangDevicesScenarioTest::member).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("g0")).isPendingBecause("needs 3 pods, but only 2 fit")).run();
+  }
+
+  /** The nodes that the first members leave alone must not pass by the results that were cached for those members. */
+  @Test
+  void devicesThatAllNodesReachRunOutForAllOfThem() {
+    ResourceSlice attached = slice("network", "d0", "d1").edit().editSpec().withNodeName(null).withAllNodes(true).endSpec().build();
+    Scenario cached = DevicePreemptions.withNodes(node("n0"), node("n1"), node("n2"), node("n3")).gate(FeatureGates.GENERIC_WORKLOAD, true)
+        .gate(FeatureGates.DRA_PREEMPTION, false).with(attached, group("g", 3));
     arrive(cached, "g", 3, GangDevicesScenarioTest::member).after(SETTLE)
         .then(stage -> assertThat(stage.pod("g0")).isPendingBecause("needs 3 pods, but only 2 fit")).run();
   }
