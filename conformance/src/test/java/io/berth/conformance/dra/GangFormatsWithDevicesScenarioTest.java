@@ -22,6 +22,8 @@ import io.berth.conformance.dra.DeviceModel.Option;
 import io.berth.conformance.dra.DeviceModel.Part;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.DynamicResourcesArgs;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
@@ -68,6 +70,16 @@ class GangFormatsWithDevicesScenarioTest {
   void aGangWithAlternativesStartsBesideLowerPriorities(GangFormat format) {
     Scenario halfUsed = nodeWith(format, gpus(8)).arrives(lowerPods("low", 4, "owners")).after(PAST_MINIMUM_RUN_TIME);
     gangOf(format, 4, "two-or-one", halfUsed).after(SETTLE).then(bound("g-", 4)).then(evicted()).run();
+  }
+
+  @Test
+  void allMembersNameTheLimitOnceTheLastClaimExists() {
+    KaiQueue small = KaiQueue.of("small", "").withQuota("cpu", 2000).withLimit("cpu", 2000);
+    nodeWith(KAI, gpus(3)).with(small, KaiPodGroup.of("default", "g", "small").withMinMember(3))
+        .arrives(KAI.member(0, "one").cpu("1"), KAI.member(1, "one").cpu("1"), KAI.member(2, "late").cpu("1")).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("waiting for pod g-2"))
+        .when("the last template is created", stage -> stage.create(template("late", Claim.anyOf(Option.of(Kind.GPU, 1))))).after(SETTLE)
+        .then(stage -> Stream.of("g-0", "g-1", "g-2").forEach(pod -> assertThat(stage.pod(pod)).isHeldBecause("limit"))).run();
   }
 
   /** Alone, the first member would take both small partitions from one card, which then has no room for a large one. */

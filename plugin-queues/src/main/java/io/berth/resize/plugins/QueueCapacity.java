@@ -321,7 +321,7 @@ public final class QueueCapacity
     QueuePod pending = pending(pod);
     // A missing or invalid pod group is the more useful reason, and its own gate gives it.
     boolean lacksGroup = handle.podGroups().of(pod) == null && PodGroupIndex.of(handle).whyHeld(pod) != null;
-    Block block = pending == null || lacksGroup ? null : limits.gangs().blockOf(pod, pending);
+    Block block = pending == null || lacksGroup ? null : limits.gangs().blockAtGate(pod, pending);
     if (handle.planning().isInTrial()) {
       prepareFitCheck(pod);
       return status(pod, block);

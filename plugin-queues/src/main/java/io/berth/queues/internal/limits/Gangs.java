@@ -198,6 +198,15 @@ public final class Gangs {
     return own == null ? blockAtStart(pod, counted) : own;
   }
 
+  /**
+   * As {@link #blockOf}, for PreEnqueue. While a gang awaits claims, its demand is unknown and it cannot start, so only the pod is checked.
+   * Each new claim would otherwise have the whole core checked again.
+   */
+  public @Nullable Block blockAtGate(PodInfo pod, QueuePod counted) {
+    boolean isEarly = !handle.planning().isInTrial() && handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.awaitsClaims();
+    return isEarly ? queues.planned().newCapacityCheck().blockOf(counted) : blockOf(pod, counted);
+  }
+
   /** Returns the hold of a job that exceeds a bound even in an empty queue, on each node that it selects; or {@code null}. */
   public @Nullable Block blockForEver(PodInfo pod) {
     QueuePod counted = queues.counted(pod);

@@ -42,12 +42,14 @@ final class GroupWakeUps {
   /** A group before its changes, and the kinds of those. */
   private static final class Change {
     final boolean hadQuorum;
+    final boolean awaitedClaims;
     final boolean wasBound;
     boolean tree;
     boolean members;
 
     Change(IndexedGroup group) {
       hadQuorum = group.hasQuorum();
+      awaitedClaims = group.awaitsClaims();
       wasBound = group.hasBoundMinimum();
     }
   }
@@ -133,7 +135,7 @@ final class GroupWakeUps {
 
   /** A member that leaves may have tied the group to a domain. */
   private static boolean mayHelp(IndexedGroup group, Change change) {
-    return !change.hadQuorum || change.tree
+    return !change.hadQuorum || change.tree || (change.awaitedClaims && !group.awaitsClaims())
         || (change.members && (!change.wasBound || group.root().tree().anyMatch(PodGroupInfo::hasTopology)));
   }
 

@@ -18,6 +18,7 @@ import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.FurtherLosses;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.PodControllers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +52,7 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final Map<String, Map<Member.Phase, Integer>> countsByLeaf = new HashMap<>();
   private final Map<Member.Phase, Integer> countsByPhase = new EnumMap<>(Member.Phase.class);
+  private final Map<String, Integer> awaitingClaimsByLeaf = new HashMap<>();
   /** The members that are terminating or are victims, the first to be overdue first. */
   private final NavigableSet<Member> leaving =
       new TreeSet<>(Comparator.comparing((Member member) -> member.overdueAt).thenComparing(member -> member.pod, Member.ORDER)
@@ -171,6 +173,7 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
     members.put(member.pod.uid(), member);
     subdivisions.tally(member.part, 1);
     member.leaf = subdivisions.leafOf(member.part);
+    member.awaitsClaim = member.phase == Member.Phase.PENDING && PodControllers.awaitsClaim(member.pod);
     runs.add(member);
     tally(member, 1);
     core.add(member);
@@ -195,6 +198,9 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   private void tally(Member member, int difference) {
     countsByLeaf.computeIfAbsent(member.leaf, leaf -> new EnumMap<>(Member.Phase.class)).merge(member.phase, difference, Integer::sum);
     countsByPhase.merge(member.phase, difference, Integer::sum);
+    if (member.awaitsClaim) {
+      awaitingClaimsByLeaf.merge(member.leaf, difference, (count, change) -> count + change == 0 ? null : count + change);
+    }
     pending = null;
     if (counts != null) {
       counts.bound.add(member.leaf, member.phase == Member.Phase.BOUND ? difference : 0);
@@ -433,6 +439,12 @@ public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
 
   boolean hasQuorum(PodGroupInfo node) {
     return counts().existing.hasMinimum(node);
+  }
+
+  /** Returns whether the minimum needs a member whose claims have yet to be created. When that ends, all pending members are retried. */
+  public boolean awaitsClaims() {
+    return !awaitingClaimsByLeaf.isEmpty()
+        && !(hasQuorum() && root.hasMinimum(leaf -> existingIn(leaf) - awaitingClaimsByLeaf.getOrDefault(leaf.toString(), 0)));
   }
 
   /** Returns whether enough members would exist without some of the placed and pending ones. */

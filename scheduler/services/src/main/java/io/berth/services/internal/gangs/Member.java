@@ -35,6 +35,8 @@ final class Member {
   boolean resolved;
   /** True while a PreEnqueue plugin blocks the pod, whatever its siblings do. */
   boolean gated;
+  /** True if the pod was pending and lacked a claim of its templates when it was added to its group. */
+  boolean awaitsClaim;
   /** Whether the member has begun to leave, and its group lacked a minimum without it. */
   boolean missed;
   /** When a leaving member should have gone. */
