@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.berth.framework.Profile;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
@@ -18,6 +19,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -51,6 +53,7 @@ final class ShortcutCoverageTest {
     assertThat(unreached).noneMatch(place -> place.contains("RoomTakers"));
     reclaimBesideATerminatingPod();
     waitTogetherAtALimit();
+    preferARackThatIsTooSmall();
     assertThat(unreached).noneMatch(place -> place.contains("StartCheck"));
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
@@ -144,12 +147,33 @@ final class ShortcutCoverageTest {
     time.advance(Duration.ofSeconds(5));
   }
 
+  /** No history has a preferred level. */
+  private void preferARackThatIsTooSmall() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time);
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    var topology = new SpecObject.KaiTopology();
+    topology.setMetadata(new ObjectMetaBuilder().withName("racks").build());
+    topology.setSpec(Map.of("levels", List.of(Map.of("nodeLabel", "rack"))));
+    Map<String, Object> oneRack = Map.of("topology", "racks", "preferredTopologyLevel", "rack");
+    cluster.createAll(List.of(topology, KaiQueue.of("team", "").withQuota("cpu", 4000),
+        KaiPodGroup.of("default", "gang", "team").withSpec(new KaiPodGroup.Spec("team", null, null, 2, null, List.of(), oneRack))));
+    for (String rack : List.of("a", "b")) {
+      cluster.create(Fixtures.node(rack).label("rack", rack).cpu("2").obj());
+      cluster.create(podOfTeam("member-" + rack).annotation(KaiPodGroup.ANNOTATION, "gang").obj());
+    }
+    scheduler.start();
+    time.advance(Duration.ofSeconds(5));
+  }
+
   private static PodFixture podOfTeam(String name) {
     return Fixtures.pod(name).label("kai.scheduler/queue", "team").cpu("2");
   }
 
   private static InMemoryCluster clusterWithQueues(VirtualTime time) {
-    return InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
+    return InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
+        .kind(SpecObject.KaiTopology.KIND).build();
   }
 
   private static Scheduler checkedScheduler(InMemoryCluster cluster, VirtualTime time) {

@@ -99,6 +99,25 @@ class GangTopologyScenarioTest {
   }
 
   @Test
+  void aGangThatNeedsSeveralRacksCountsOnlyTheNodesThatAPluginAccepts() {
+    class Maintenance implements FilterPlugin {
+      @Override
+      public String name() {
+        return "Maintenance";
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        return List.of("a0", "a1", "a2").contains(node.name()) ? Status.unresolvable("node is in maintenance") : Status.SUCCESS;
+      }
+    }
+
+    withTopology(racks(4, 3, 2)).using(new Maintenance())
+        .with(constrained(5, Map.of("topology", "t", "preferredTopologyLevel", RACK), List.of())).arrives(kaiMembers("g", 5))
+        .then(bound("g", 5)).then(stage -> assertThat(domains(stage, "g", RACK)).containsExactlyInAnyOrder("b", "c")).run();
+  }
+
+  @Test
   void eachSubgroupGetsARackInTheZoneOfItsGroup() {
     Map<String, Object> rack = Map.of("topology", "t", "requiredTopologyLevel", RACK);
     withTopology(racks(3, 1, 2, 2))

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -140,7 +141,7 @@ final class Backtracking {
   /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */
   boolean reachMinimum(PodGroupInfo top, Domain domain) {
     var bound = new RoomBound(trial.snapshot());
-    if (usesBounds && isTooFullToCompareMembers(top, domain, bound)) {
+    if (usesBounds && isTooFullToCompareMembers(top, domain)) {
       return false;
     }
     findKinds(top, domain);
@@ -167,14 +168,17 @@ final class Backtracking {
   }
 
   /** Members with nodes of their own are filtered one by one. A gang that waits on a full cluster is spared that. */
-  private boolean isTooFullToCompareMembers(PodGroupInfo top, Domain domain, RoomBound bound) {
-    List<PodInfo> members = top.tree().flatMap(leaf -> placer.waiting(leaf).stream()).toList();
-    if (members.stream().noneMatch(placer::mayHaveOwnNodes)) {
-      return false;
-    }
+  private boolean isTooFullToCompareMembers(PodGroupInfo top, Domain domain) {
+    return placer.waitingBelow(top).stream().anyMatch(placer::mayHaveOwnNodes) && !mayHoldMinimum(top).test(domain);
+  }
+
+  /** Returns a test that fails only for domains whose free resources, as they are now, are too few for the node's minimum. */
+  Predicate<Domain> mayHoldMinimum(PodGroupInfo node) {
+    var bound = new RoomBound(trial.snapshot());
+    int missing = fewestMissing(node);
     Map<Resources, Integer> requests = new LinkedHashMap<>();
-    members.forEach(pod -> requests.merge(pod.resources().onNode(), 1, Integer::sum));
-    return !bound.allows(List.of(new RoomBound.Demand(fewestMissing(top), requests, domain.bits())));
+    placer.waitingBelow(node).forEach(pod -> requests.merge(pod.resources().onNode(), 1, Integer::sum));
+    return domain -> bound.allows(List.of(new RoomBound.Demand(missing, requests, domain.bits())));
   }
 
   private List<Kind> kindsOf(PodGroupInfo leaf) {
@@ -186,7 +190,7 @@ final class Backtracking {
   }
 
   /** Returns the number of further members without which the node cannot have its minimum. */
-  private int fewestMissing(PodGroupInfo node) {
+  int fewestMissing(PodGroupInfo node) {
     return Math.max(missing(node), node.children().stream().mapToInt(this::fewestMissing).sorted().limit(node.minChildren()).sum());
   }
 

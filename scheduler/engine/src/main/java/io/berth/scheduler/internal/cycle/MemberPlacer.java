@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,8 +72,11 @@ final class MemberPlacer {
   private final Map<List<String>, String> earlierNodes = new HashMap<>();
   /** The nodes on which a join has timed out. No further one is tried there. */
   private final Set<String> tooHardToJoin = new HashSet<>();
+  private final boolean hasUnequalMembers;
   private Map<PodGroupInfo, List<PodInfo>> running;
   private boolean hasAllocatedDevices;
+  /** True while only the number of members that fit is of interest, and any node serves for that. */
+  private boolean takesFirstFit;
 
   /** True while plugins must judge each member as upstream does. */
   boolean asUpstream;
@@ -116,6 +120,7 @@ final class MemberPlacer {
     Map<Object, Integer> numbers = new HashMap<>();
     List<ResourceCounter> counters = trial.runnerOf(members.get(0)).plugins().of(ResourceCounter.class);
     members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors, counters), _ -> numbers.size())));
+    this.hasUnequalMembers = numbers.size() > 1;
   }
 
   /** Counts only these of the group's placed members, for minimums and for domains. */
@@ -198,7 +203,7 @@ final class MemberPlacer {
   }
 
   boolean hasUnequalMembers() {
-    return shapes.containsValue(1);
+    return hasUnequalMembers;
   }
 
   int size() {
@@ -246,7 +251,7 @@ final class MemberPlacer {
 
   /** Returns the preferred nodes of the members below a node of the tree. */
   List<String> preferredNodesOf(PodGroupInfo node) {
-    return node.tree().flatMap(leaf -> waiting(leaf).stream()).flatMap(pod -> Stream.ofNullable(preferredNodes.get(pod.uid()))).toList();
+    return waitingBelow(node).stream().flatMap(pod -> Stream.ofNullable(preferredNodes.get(pod.uid()))).toList();
   }
 
   /** Returns the cost of the seats. A member's preferred node is free. */
@@ -256,7 +261,13 @@ final class MemberPlacer {
   }
 
   List<PodInfo> waiting(PodGroupInfo leaf) {
-    return pending.getOrDefault(leaf, List.of()).stream().filter(pod -> !seated.contains(pod.uid())).toList();
+    List<PodInfo> all = pending.getOrDefault(leaf, List.of());
+    return seatedByLeaf.getOrDefault(leaf, 0) == 0 ? Collections.unmodifiableList(all)
+        : all.stream().filter(pod -> !seated.contains(pod.uid())).toList();
+  }
+
+  List<PodInfo> waitingBelow(PodGroupInfo node) {
+    return node.tree().flatMap(leaf -> waiting(leaf).stream()).toList();
   }
 
   void rollBackTo(int mark) {
@@ -344,6 +355,9 @@ final class MemberPlacer {
         Object key = attemptKey(pod, domain);
         // A user's plugin may tell equal pods apart, so they are tried as long as they can still complete the minimum.
         boolean hopeless = unfit.contains(key) && (missing <= 0 || missing > waiting.size() - i);
+        if (hopeless && !hasUnequalMembers && !pinned) {
+          break; // so are all the rest
+        }
         if (!hopeless && !place(pod, leaf, core, scopeOf(pod, domain))) {
           unfit.add(key);
           first = first == null ? obstacle : first;
@@ -363,7 +377,9 @@ final class MemberPlacer {
   /** Returns how many of the waiting members below a node of the tree the domain holds, and seats none. */
   int room(PodGroupInfo node, Domain domain) {
     int mark = seats.size();
+    takesFirstFit = ranking == null && !choicesMatter();
     node.tree().forEach(leaf -> placeGreedily(leaf, domain, false, () -> false));
+    takesFirstFit = false;
     int room = seats.size() - mark;
     rollBackTo(mark);
     return room;
@@ -425,6 +441,9 @@ final class MemberPlacer {
 
   /** With a ranking, the member chooses among the nodes that rank equal with the first one that fits. */
   private NodeFinder.Scope scopeOf(PodInfo pod, Domain domain) {
+    if (takesFirstFit) {
+      return new NodeFinder.Scope(domain.nodes, "", 1);
+    }
     if (ranking == null) {
       String preferred = preferredNodes.getOrDefault(pod.uid(), "");
       return new NodeFinder.Scope(order(domain), domain.contains(preferred) ? preferred : "", nodeCost == null ? 0 : 1);

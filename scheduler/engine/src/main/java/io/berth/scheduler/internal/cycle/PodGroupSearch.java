@@ -327,13 +327,42 @@ final class PodGroupSearch {
       }
       int outer = alternatives;
       alternatives = all.equals(List.of(parent)) ? outer : domains.size();
-      boolean chosen = choose(node, domains, level < node.preferredKeys().size() ? inFewestDomains(node, step) : step);
+      Predicate<Domain> atLevel = level < node.preferredKeys().size() ? inFewestDomains(node, step) : step;
+      boolean chosen = choose(node, domains, level > 0 ? unlessTooFull(node, atLevel) : atLevel);
       alternatives = outer;
       if (chosen) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * Returns the step for preferred domains. A gang that needs many racks would otherwise fill each of them, only to find it too small. The
+   * widest level is tried in any case, and so gives the reason of a failure.
+   */
+  private Predicate<Domain> unlessTooFull(PodGroupInfo node, Predicate<Domain> step) {
+    if (!backtracking.usesBounds) {
+      return step;
+    }
+    Predicate<Domain> mayHold = backtracking.mayHoldMinimum(node);
+    return domain -> {
+      if (mayHold.test(domain)) {
+        return step.test(domain);
+      }
+      if (trial.budget().equals(TrialBudget.UNLIMITED)) {
+        trial.shortcutCheck().run(() -> checkTooFull(node, domain));
+      }
+      return false;
+    };
+  }
+
+  private void checkTooFull(PodGroupInfo node, Domain domain) {
+    List<PodInfo> waiting = placer.waitingBelow(node);
+    var own = new Settings(settings.cluster, new NodeFinder(100, null), new Random(0), Map.of(), null);
+    if (!waiting.isEmpty() && new MemberPlacer(trial, group, waiting, own).room(node, domain) >= backtracking.fewestMissing(node)) {
+      trial.shortcutCheck().fail("the search has ruled out " + domain.name + " for " + node + ", but it fits");
+    }
   }
 
   /** Returns the step, kept to as few of the node's preferred domains as it needs. Costs and held room come before that preference. */
@@ -371,7 +400,7 @@ final class PodGroupSearch {
     if (enough < domains.size()) {
       Collections.rotate(inOrder, -settings.random.nextInt(domains.size()));
       if (comparesPreferences) {
-        preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> placer.waiting(leaf).stream()).toList());
+        preferences.sortBestFirst(inOrder, placer.waitingBelow(node));
       }
     }
     List<Candidate> feasible = new ArrayList<>();
