@@ -118,6 +118,13 @@ class GangTopologyScenarioTest {
   }
 
   @Test
+  void aGangOvercommitsOnePreferredRackIfNoPluginChecksResources() {
+    withTopology(racks(1, 1)).without("NodeResourcesFit")
+        .with(constrained(3, Map.of("topology", "t", "preferredTopologyLevel", RACK), List.of())).arrives(kaiMembers("g", 3))
+        .then(bound("g", 3)).then(stage -> assertThat(domains(stage, "g", RACK)).hasSize(1)).run();
+  }
+
+  @Test
   void eachSubgroupGetsARackInTheZoneOfItsGroup() {
     Map<String, Object> rack = Map.of("topology", "t", "requiredTopologyLevel", RACK);
     withTopology(racks(3, 1, 2, 2))

@@ -4,6 +4,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.framework.resource.ResourcesBuilder;
 import io.berth.framework.selector.Selector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -177,8 +178,17 @@ final class Backtracking {
     var bound = new RoomBound(trial.snapshot());
     int missing = fewestMissing(node);
     Map<Resources, Integer> requests = new LinkedHashMap<>();
-    placer.waitingBelow(node).forEach(pod -> requests.merge(pod.resources().onNode(), 1, Integer::sum));
+    placer.waitingBelow(node).forEach(pod -> requests.merge(checkedRequestOf(pod), 1, Integer::sum));
     return domain -> bound.allows(List.of(new RoomBound.Demand(missing, requests, domain.bits())));
+  }
+
+  /** Leaves out the resources that the pod's profile does not check, since a node may be overcommitted with those. */
+  private Resources checkedRequestOf(PodInfo pod) {
+    Resources request = pod.resources().onNode();
+    ResourcesBuilder checked = Resources.builder();
+    request.names().stream().filter(name -> trial.kinds().checksAmountOf(name, pod))
+        .forEach(name -> checked.add(name, request.getExact(name)));
+    return checked.build();
   }
 
   private List<Kind> kindsOf(PodGroupInfo leaf) {
@@ -207,7 +217,7 @@ final class Backtracking {
     Map<Resources, Integer> requests = new LinkedHashMap<>();
     node.tree().flatMap(leaf -> kindsOf(leaf).stream()).forEach(kind -> {
       nodes.or(kind.possible);
-      requests.merge(kind.pods.get(0).resources().onNode(), kind.pods.size(), Integer::sum);
+      requests.merge(checkedRequestOf(kind.pods.get(0)), kind.pods.size(), Integer::sum);
     });
     nodes.and(domain.bits());
     return new RoomBound.Demand(count, requests, nodes);
