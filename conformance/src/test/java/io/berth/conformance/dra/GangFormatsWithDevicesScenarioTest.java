@@ -82,6 +82,20 @@ class GangFormatsWithDevicesScenarioTest {
         .then(stage -> Stream.of("g-0", "g-1", "g-2").forEach(pod -> assertThat(stage.pod(pod)).isHeldBecause("limit"))).run();
   }
 
+  @Test
+  void aGangInAFullQueueStartsOnceItHasRoomAndItsLastClaim() {
+    KaiQueue small = KaiQueue.of("small", "").withQuota("cpu", 2000).withLimit("cpu", 2000);
+    KAI.cluster(node("n").cpu("4")).with(DeviceModel.slices("n", gpus(2))).with(template("one", Claim.anyOf(Option.of(Kind.GPU, 1))))
+        .with(small, KaiPodGroup.of("default", "g", "small").withMinMember(2))
+        .arrives(pod("busy").label(QUEUE, "small").cpu("2")).after(SETTLE)
+        .arrives(KAI.member(0, "one").cpu("1"), KAI.member(1, "late").cpu("1")).after(SETTLE)
+        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("limit"))
+        .when("the queue's other pod is deleted", stage -> stage.delete("busy")).after(ofMinutes(1))
+        .then(stage -> assertThat(stage.pod("g-0")).isHeldBecause("waiting for pod g-1"))
+        .when("the last template is created", stage -> stage.create(template("late", Claim.anyOf(Option.of(Kind.GPU, 1))))).after(SETTLE)
+        .then(bound("g-", 2)).run();
+  }
+
   /** Alone, the first member would take both small partitions from one card, which then has no room for a large one. */
   @ParameterizedTest
   @EnumSource

@@ -244,7 +244,7 @@ public final class BlockedByLimits implements QueueListener {
         index.remove(blocked.pod().key());
         return false;
       }
-      Block block = gangs.blockOf(blocked.pod(), pod);
+      Block block = gangs.blockAtGate(blocked.pod(), pod);
       if (block == null && rationed && blocked.block().isOverBound() && !takeRation(pod)) { // any other pod is as good as new
         secondRound.add(blocked.block().queue());
       } else if (!blocked.block().equals(block)) {

@@ -79,7 +79,7 @@ final class BoundsInOtherProfile
   @Override
   public Status preEnqueue(PodInfo pod) {
     QueuePod pending = isNominated(pod) ? null : boundedEntryOf(pod);
-    Block block = pending == null ? null : gangs.blockOf(pod, pending);
+    Block block = pending == null ? null : gangs.blockAtGate(pod, pending);
     if (!handle.planning().isInTrial()) {
       blocked.set(pod, block);
     }

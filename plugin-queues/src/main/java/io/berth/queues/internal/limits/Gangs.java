@@ -203,8 +203,11 @@ public final class Gangs {
    * Each new claim would otherwise have the whole core checked again.
    */
   public @Nullable Block blockAtGate(PodInfo pod, QueuePod counted) {
-    boolean isEarly = !handle.planning().isInTrial() && handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.awaitsClaims();
-    return isEarly ? queues.planned().newCapacityCheck().blockOf(counted) : blockOf(pod, counted);
+    return isCheckedAlone(pod) ? queues.planned().newCapacityCheck().blockOf(counted) : blockOf(pod, counted);
+  }
+
+  private boolean isCheckedAlone(PodInfo pod) {
+    return !handle.planning().isInTrial() && handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.awaitsClaims();
   }
 
   /** Returns the hold of a job that exceeds a bound even in an empty queue, on each node that it selects; or {@code null}. */
@@ -239,11 +242,12 @@ public final class Gangs {
   }
 
   /**
-   * Returns everything of the pod and its gang that {@link #blockOf} and the order of waking depend on, or {@code null} if that is unique.
+   * Returns everything of the pod and its gang that {@link #blockAtGate} and the order of waking depend on, or {@code null} if that is
+   * unique.
    */
   @Nullable Object inputsOfBlock(PodInfo pod, QueuePod counted) {
     Object own = minResources.startOf(pod) == null ? inputsOf(pod, counted) : null;
-    IndexedGroup gang = own == null ? null : gangWithCore(pod);
+    IndexedGroup gang = own == null || isCheckedAlone(pod) ? null : gangWithCore(pod);
     if (gang == null) {
       return own;
     }
