@@ -99,6 +99,21 @@ final class QueuesAndGangsTest {
   }
 
   @Test
+  void theWorkersOfAPyTorchJobFitTogetherOrNotAtAll() throws InterruptedException {
+    var job = parse(GenericKubernetesResource.class, "{'apiVersion': 'kubeflow.org/v1', 'kind': 'PyTorchJob', 'metadata': {'name': 'j', "
+        + "'namespace': 'default', 'uid': 'j', 'labels': {'" + QUEUE + "': 'a'}}, "
+        + "'spec': {'pytorchReplicaSpecs': {'Worker': {'replicas': 3, 'template': {}}}}}");
+    PodFixture worker = newPod("worker", "1").ownerReference("kubeflow.org/v1", "PyTorchJob", "j")
+        .label("training.kubeflow.org/job-name", "j").label("training.kubeflow.org/replica-type", "worker");
+    try (var check = loadWithQueues(node("n1", "2"), queue("a"), job)) {
+      var answer = check.ask(replicas(worker, 3));
+
+      assertThat(answer.fitting()).isZero();
+      assertThat(answer.reason().orElseThrow()).contains("needs 3 pods, but only 2 fit");
+    }
+  }
+
+  @Test
   void aGangOfUnequalMembersIsSearchedTogether() throws InterruptedException {
     try (var check = loadWithQueues(node("n1", "4"), node("n2", "2"), queue("a"))) {
       assertThat(nodes(check.ask(about(member("a-small", "2"), member("b-large", "4")).with(gang(2))))).containsExactly("n2", "n1");
