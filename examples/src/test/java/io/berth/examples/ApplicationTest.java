@@ -24,6 +24,8 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,6 +149,23 @@ final class ApplicationTest {
         assertThat(awaitNode(server, pod("second"))).isEqualTo("n1");
         assertThat(standby.isLeader()).isTrue();
       }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void theLeaseIsRenewedWhileOneTaskOccupiesTheSchedulersThread() throws UnusableException {
+    try (var server = TestApiServer.start(); var leader = startReplica(server.client())) {
+      server.cluster().create(node("n1").obj());
+      awaitNode(server, pod("first"));
+      var lease = server.client().leases().withName("berth");
+      Set<Object> renewals = ConcurrentHashMap.newKeySet();
+
+      var task = leader.scheduler().call(() -> lease
+          .waitUntilCondition(now -> renewals.add(now.getSpec().getRenewTime()) && renewals.size() > 3, 1, TimeUnit.MINUTES));
+
+      assertThat(task).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(leader.isLeader()).isTrue();
     }
   }
 

@@ -170,7 +170,7 @@ final class Engine {
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
-    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, parts.view()::runningSearch,
+    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, parts.view()::runningSearch, planning::trialSteps,
         LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);

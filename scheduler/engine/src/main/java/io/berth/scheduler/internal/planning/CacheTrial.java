@@ -51,6 +51,7 @@ final class CacheTrial implements SearchTrial {
   /** That of any profile, since each follows all steps. */
   private final @Nullable JointAllocator devices;
   private final TrialRunners runners;
+  private final Runnable onStep;
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
@@ -68,8 +69,9 @@ final class CacheTrial implements SearchTrial {
    */
   private record Step(PodInfo pod, @Nullable PodInfo before, @Nullable Consumer<TrialExtensions> announce, @Nullable CycleState reserved) {}
 
-  CacheTrial(PlanningService.Parts parts, TrialRunners runners) {
+  CacheTrial(PlanningService.Parts parts, TrialRunners runners, Runnable onStep) {
     this.parts = parts;
+    this.onStep = onStep;
     this.draft = parts.cache().draft();
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
     this.devices = extensions.stream().filter(JointAllocator.class::isInstance).map(JointAllocator.class::cast).findFirst().orElse(null);
@@ -378,6 +380,7 @@ final class CacheTrial implements SearchTrial {
     if (over) {
       throw new IllegalStateException("the trial is over; use it only inside the function that Planning.trial calls");
     }
+    onStep.run();
     checkpoint.run();
   }
 

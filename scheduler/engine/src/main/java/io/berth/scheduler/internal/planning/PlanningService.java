@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ public final class PlanningService implements PodGroupCycle.Trials {
   private final TrialRunners trialRunners;
   private final TrialRunners groupRunners;
   private final Queue<Runnable> deferred = new ArrayDeque<>();
+  private final AtomicLong trialSteps = new AtomicLong();
   private boolean inTrial;
   private @Nullable CacheTrial current;
 
@@ -141,7 +143,7 @@ public final class PlanningService implements PodGroupCycle.Trials {
   }
 
   private <T> T beginTrial(TrialRunners runners, Function<CacheTrial, T> steps) {
-    var trial = new CacheTrial(parts, runners);
+    var trial = new CacheTrial(parts, runners, trialSteps::incrementAndGet);
     current = trial;
     try {
       return steps.apply(trial);
@@ -168,6 +170,11 @@ public final class PlanningService implements PodGroupCycle.Trials {
   public ProfileRunner ignoring(Set<String> uids, ProfileRunner profile) {
     groupRunners.ignore(uids);
     return groupRunners.of(profile);
+  }
+
+  /** Returns the number of all trials' steps so far, which shows whether a search advances. Any thread. */
+  public long trialSteps() {
+    return trialSteps.get();
   }
 
   /** Implements {@link Planning#isInTrial}. */

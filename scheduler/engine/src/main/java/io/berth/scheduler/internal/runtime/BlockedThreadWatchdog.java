@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,6 +38,8 @@ public final class BlockedThreadWatchdog {
   private static final Duration WARM_UP = Duration.ofMinutes(1);
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
   private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
+  /** A task that advances counts as stuck only after this time, in case it runs trials in an endless loop. */
+  private static final Duration LONGEST_TASK = Duration.ofMinutes(5);
   private static final String ADVICE = " Read from a lister, or move the slow call into handle.blocking(...) in Permit or PreBind";
 
   private final SchedulingThread thread;
@@ -44,11 +47,15 @@ public final class BlockedThreadWatchdog {
   private final Consumer<String> log;
   private final PluginClasses plugins;
   private final Supplier<String> search;
+  private final LongSupplier progress;
   private final Map<String, Instant> quietUntil = new HashMap<>();
   private final Map<String, Instant> warmFrom = new HashMap<>();
   private final Map<String, Integer> stacksInTask = new HashMap<>();
   private long task;
   private int samples;
+  private long lastProgress;
+  /** How long the sampled task had run when it was last seen to advance. */
+  private Duration advancedAfter = Duration.ZERO;
   private Timers.@Nullable Timer timer;
   private boolean closed;
 
@@ -56,10 +63,12 @@ public final class BlockedThreadWatchdog {
    * Creates a watchdog that is not started. The timers must run their tasks on another thread than the scheduler's.
    *
    * @param search returns the name of the search that occupies the thread, or the empty string
+   * @param progress returns a number that changes while a search advances
    */
   public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, Supplier<String> search,
-      Consumer<String> log) {
+      LongSupplier progress, Consumer<String> log) {
     this.search = search;
+    this.progress = progress;
     this.thread = thread;
     this.timers = timers;
     this.log = log;
@@ -81,11 +90,14 @@ public final class BlockedThreadWatchdog {
     }
   }
 
-  /** Returns the message for a liveness probe while one task has run for ten seconds. It needs no samples. Any thread. */
+  /**
+   * Returns the message for a liveness probe while one task has not advanced for ten seconds. A search that is only slow, as in a throttled
+   * process, is no reason for a restart, after which it would run again. Any thread.
+   */
   public Optional<String> stuck() {
     Thread busy = thread.busyThread();
     Duration time = thread.busyFor();
-    if (busy == null || time.compareTo(STUCK_AFTER) < 0) {
+    if (busy == null || (time.minus(advancedAfter()).compareTo(STUCK_AFTER) < 0 && time.compareTo(LONGEST_TASK) < 0)) {
       return Optional.empty();
     }
     String running = search.get();
@@ -97,14 +109,22 @@ public final class BlockedThreadWatchdog {
     return Optional.of("the scheduler's thread has not answered for " + time.toSeconds() + " s" + culprit);
   }
 
+  private synchronized Duration advancedAfter() {
+    return thread.tasksStarted() == task ? advancedAfter : Duration.ZERO;
+  }
+
   private synchronized void sample() {
     long current = thread.tasksStarted();
     Thread busy = thread.busyThread();
     samples = current == task ? samples + 1 : 1;
     task = current;
+    long earlierProgress = lastProgress;
+    lastProgress = progress.getAsLong();
     if (samples == 1) {
       stacksInTask.clear();
+      advancedAfter = Duration.ZERO;
     } else if (busy != null) {
+      advancedAfter = lastProgress == earlierProgress ? advancedAfter : thread.busyFor();
       List<StackTraceElement> stack = List.of(busy.getStackTrace());
       if (thread.tasksStarted() == current && !loadsClasses(stack)) {
         inspect(stack, busy.getState() != Thread.State.RUNNABLE || waitsForNetwork(stack));

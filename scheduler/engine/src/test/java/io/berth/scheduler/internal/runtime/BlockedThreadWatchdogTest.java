@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fake time passes inside the plugin's call, so the watchdog samples a real stack without a second thread. */
 class BlockedThreadWatchdogTest {
@@ -19,7 +21,9 @@ class BlockedThreadWatchdogTest {
   private final List<String> log = new ArrayList<>();
   private final Slow plugin = new Slow("Inventory", time);
   private volatile String search = "";
-  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), () -> search, log::add);
+  private volatile long trialSteps;
+  private final BlockedThreadWatchdog watchdog =
+      new BlockedThreadWatchdog(thread, time, List.of(plugin), () -> search, () -> trialSteps, log::add);
 
   private record Slow(String name, FakeTimers time) implements Plugin {
     void callService(Duration duration) {
@@ -82,6 +86,29 @@ class BlockedThreadWatchdogTest {
     });
     assertThat(log).hasSize(2).allSatisfy(line -> assertThat(line).contains("the search for the victims of gang team/train")
         .doesNotContain("plugin Inventory", "handle.blocking"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"299, 0, false", "60, 9, false", "60, 11, true", "300, 0, true"})
+  void aSearchThatAdvancesIsNotStuckForFiveMinutes(int advancingSeconds, int silentSeconds, boolean isStuck) {
+    List<Boolean> answers = new ArrayList<>();
+    thread.measureBy(time);
+    watchdog.start();
+    thread.execute(() -> {
+      for (int second = 1; second <= advancingSeconds; second++) {
+        time.advance(ofMillis(500));
+        trialSteps = second;
+        time.advance(ofMillis(500));
+      }
+      time.advance(ofSeconds(silentSeconds));
+      answers.add(watchdog.stuck().isPresent());
+    });
+    thread.execute(() -> {
+      time.advance(ofSeconds(10));
+      answers.add(watchdog.stuck().isPresent());
+    });
+
+    assertThat(answers).as("this task, and the next one, which never advances").containsExactly(isStuck, true);
   }
 
   @Test
