@@ -35,9 +35,11 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -197,9 +199,10 @@ final class FreedRoomRule implements WakeUpRule {
     Snapshot snapshot = handle.planning().currentSnapshot();
     boolean countsResources = hasKind(rejectedBy, RejectionKind.RESOURCES);
     boolean countsDevices = hasKind(rejectedBy, RejectionKind.DEVICES);
+    boolean countsLabels = hasKind(rejectedBy, RejectionKind.NODE_SELECTION);
     for (String name : nodes) {
       NodeInfo node = snapshot.node(name);
-      if (node == null || !pod.requiredNodeAffinity().matches(name, node.labels())) {
+      if (node == null || (countsLabels && !pod.requiredNodeAffinity().matches(name, node.labels()))) {
         continue;
       }
       boolean countsGpus = takesDevicesOn(node, pod) ? countsDevices : countsResources;
@@ -250,9 +253,13 @@ final class FreedRoomRule implements WakeUpRule {
   }
 
   /** Another plugin's rejection needs a cycle too, so that the pod hears that plugin's events. */
-  private boolean mayFit(PendingJob job, List<PodInfo> members, Set<String> rejectedBy, Set<String> nodes) {
-    if (members.isEmpty() || nodes.size() > MOST_NODES_IN_A_TRIAL) {
-      return !members.isEmpty();
+  private boolean mayFit(PendingJob job, List<PodInfo> members, Set<String> rejectedBy, Set<String> freed) {
+    if (members.isEmpty()) {
+      return false;
+    }
+    Set<String> nodes = freed.size() > MOST_NODES_IN_A_TRIAL && job.gang() == null ? withRoom(job, rejectedBy, freed) : freed;
+    if (nodes.size() > MOST_NODES_IN_A_TRIAL) {
+      return true;
     }
     Snapshot snapshot = handle.planning().currentSnapshot();
     List<PodInfo> gone =
@@ -268,6 +275,12 @@ final class FreedRoomRule implements WakeUpRule {
     TrialView withQuotas = TrialView.PREEMPTING.without(queues.ended().all()).without(gone);
     return fits.test(asInCycle.without(gone)) || fits.test(asInCycle)
         || (precedence.hasJobsAgainst(members.get(0)) && fits.test(withQuotas));
+  }
+
+  /** Returns the nodes that have room for a single pod by a count, up to one more than a trial takes. */
+  private Set<String> withRoom(PendingJob job, Set<String> rejectedBy, Set<String> nodes) {
+    return nodes.stream().filter(node -> !membersWithRoom(job, rejectedBy, Set.of(node)).isEmpty()).limit(MOST_NODES_IN_A_TRIAL + 1)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {

@@ -1,6 +1,7 @@
 package io.berth.queues.scenarios.queues;
 
 import static io.berth.queues.scenarios.queues.SharedCluster.in;
+import static io.berth.testkit.Fixtures.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.PodWait;
@@ -15,6 +16,8 @@ import io.berth.scheduler.SchedulerOptions;
 import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** In a long queue, freed room wakes pods only right before a cycle. The histories therefore judge such a pod after that offer. */
@@ -41,6 +44,54 @@ class OfferedRoomScenarioTest {
       nodes.time.advance(Duration.ZERO);
       assertThat(nodes.podsOf("next")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("n0");
     }
+  }
+
+  @Test
+  void aNewNodeWakesOnlyAsManyJobsAsItHolds() {
+    nodes.runEach("old", nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1), IntStream.of(0), 1, 8, 1);
+    IntStream.range(0, 10).forEach(i -> nodes.add(in(BusyNodes.OWN, "next-" + i, 4).label("job", "next").cpu(100 + i + "m").obj()));
+    try (Scheduler scheduler = withManualCycles()) {
+      scheduler.start();
+      settle(scheduler);
+
+      nodes.add(node("new").cpu("8").resource(SharedCluster.GPU, "8").obj());
+
+      assertThat(runCycles(scheduler)).isEqualTo(2);
+      assertThat(nodes.podsOf("next")).filteredOn(pod -> "new".equals(pod.getSpec().getNodeName())).hasSize(2);
+    }
+  }
+
+  @Test
+  void aJobGetsANewNodeWhoseLabelComesLater() {
+    nodes.runEach("old", nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1), IntStream.of(0), 1, 8, 1);
+    Pod picky = in(BusyNodes.OWN, "picky", 8).label("job", "picky").obj();
+    picky.getSpec().setNodeSelector(Map.of("rack", "r0"));
+    nodes.add(picky);
+    try (Scheduler scheduler = withManualCycles()) {
+      scheduler.start();
+      settle(scheduler);
+      nodes.add(node("new").resource(SharedCluster.GPU, "8").obj());
+      settle(scheduler);
+
+      nodes.cluster.update(node("new").label("rack", "r0").resource(SharedCluster.GPU, "8").obj());
+      runCycles(scheduler);
+
+      assertThat(nodes.podsOf("picky")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("new");
+    }
+  }
+
+  private void settle(Scheduler scheduler) {
+    do {
+      nodes.time.advance(SharedCluster.SETTLE);
+    } while (runCycles(scheduler) > 0);
+  }
+
+  private int runCycles(Scheduler scheduler) {
+    int cycles = 0;
+    for (nodes.time.advance(Duration.ZERO); scheduler.scheduleOne(); nodes.time.advance(Duration.ZERO)) {
+      cycles++;
+    }
+    return cycles;
   }
 
   private Scheduler withManualCycles() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.PodVersions;
 import io.berth.services.internal.ports.WakeUpRule;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets room that has come free pull the pods that can use it, instead of waking all that wait. A <em>departure</em> is any change of a pod
- * that has a node, or of a claim that has the devices of one node. The end of a job's hold counts as one on each of its nodes.
+ * that has a node, or of a claim that has the devices of one node. A node that is added or changed counts as one, and the end of
+ * a job's hold as one on each of its nodes.
  *
  * <ol>
  *   <li>A pod for which a departure changes only that node stays in the pool, and joins the <em>line</em> of its tenant queue.
@@ -97,6 +99,9 @@ final class RoomOffers {
 
   /** Returns the node of a departure, or the empty string. A pod that has lost its nomination counts as deleted. */
   private static String nodeFreedBy(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after) {
+    if (after instanceof NodeInfo node) {
+      return node.name();
+    }
     if (before instanceof ResourceClaim) {
       List<String> nodes = Stream.concat(allocationOf(before), allocationOf(after)).map(RoomOffers::onlyNodeOf).distinct().toList();
       return nodes.size() == 1 ? nodes.get(0) : "";
