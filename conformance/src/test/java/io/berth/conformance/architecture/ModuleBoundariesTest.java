@@ -57,7 +57,7 @@ final class ModuleBoundariesTest {
           "admission-webhook", "app", "cluster-fabric8", "config", "conformance", "fit-check", "manifests", "plugin-defaultpreemption",
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "scenario-runner",
           "scheduler", "scheduler-services", "simulator", "testkit-server", "whatif")),
-      entry("io.berth.objects.internal.defaults", Set.of("fit-check", "plugin-opsche", "simulator", "whatif")),
+      entry("io.berth.objects.internal.defaults", Set.of("fit-check", "plugin-opsche", "plugin-queues", "simulator", "whatif")),
       entry("io.berth.objects.internal.devices", Set.of(
           "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "whatif")),
       entry("io.berth.objects.internal.gpus", Set.of(

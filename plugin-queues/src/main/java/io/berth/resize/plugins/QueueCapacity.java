@@ -36,6 +36,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.RequestRule;
 import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.defaults.PodAdmission;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.PendingJob;
 import io.berth.queues.internal.accounting.PluginNames;
@@ -72,6 +73,7 @@ import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.room.PodControllers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -540,7 +542,7 @@ public final class QueueCapacity
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
     return List.of(
-        unlessBlocked(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
+        unlessBlocked(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), this::withoutTopologyLabels),
         unlessBlocked(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
             node -> List.of(node.labels(), node.allocatable())),
         ClusterEventWithHint.of(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
@@ -552,6 +554,16 @@ public final class QueueCapacity
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE,
             (pod, before, after) -> ifChanged(before, after,
                 own -> Arrays.asList(QueuePod.of(own), own.nominatedNodeName(), own.pod().getSpec().getActiveDeadlineSeconds()))));
+  }
+
+  /** A binding copies these labels from the node. If that counted as a change, each pod that starts would wake all that wait. */
+  private QueuePod withoutTopologyLabels(PodInfo pod) {
+    Map<String, String> labels = new HashMap<>(pod.labels());
+    if (!labels.keySet().removeAll(PodAdmission.TOPOLOGY_LABELS)) {
+      return QueuePod.of(pod);
+    }
+    return QueuePod.of(PodInfo.of(pod.pod().edit().editMetadata().withLabels(labels).endMetadata().build(), handle.effectiveRequests())
+        .withNodeName(pod.nodeName()));
   }
 
   private <T> ClusterEventWithHint<T> unlessBlocked(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {

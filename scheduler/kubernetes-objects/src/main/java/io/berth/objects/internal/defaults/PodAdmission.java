@@ -24,7 +24,8 @@ public final class PodAdmission {
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
   static final String UNREACHABLE = "node.kubernetes.io/unreachable";
   private static final long TOLERATION_SECONDS = 300;
-  private static final List<String> TOPOLOGY_LABELS = List.of("topology.kubernetes.io/region", "topology.kubernetes.io/zone");
+  /** The labels that a binding copies from the node to the pod. */
+  public static final List<String> TOPOLOGY_LABELS = List.of("topology.kubernetes.io/region", "topology.kubernetes.io/zone");
 
   private PodAdmission() {}
 
