@@ -98,6 +98,8 @@ public final class PlacementSurvey implements Refusals.Survey {
   private final RejectionKinds kinds;
   private final IdentityHashMap<Verdict, Refusal> ofHopeless = new IdentityHashMap<>();
   private final Map<FreeRoom.Job, Finding> findings = new HashMap<>();
+  /** The findings that a large cluster is full, which outlast a snapshot. */
+  private final Map<FreeRoom.Job, Finding> ofFullCluster = new HashMap<>();
   /** By the identity of a gang's core, since its members fail in a row. */
   private final IdentityHashMap<List<PodInfo>, Finding> gangs = new IdentityHashMap<>();
   private final IdentityHashMap<List<PodInfo>, Optional<Refusal>> heldAgainstGangs = new IdentityHashMap<>();
@@ -381,8 +383,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     Instant now = handle.timers().now();
     boolean expired = !now.isBefore(surveyedAt.plusSeconds(1));
     if (expired || snapshot.version() != snapshotVersion) {
-      findings.values().removeIf(finding -> expired || !finding.isFull() || snapshot.nodes().size() < LARGE_CLUSTER);
+      findings.clear();
       if (expired || snapshot.nodes().size() < LARGE_CLUSTER) {
+        ofFullCluster.clear();
         unmetAffinities.clear();
       }
       gangs.clear();
@@ -422,10 +425,14 @@ public final class PlacementSurvey implements Refusals.Survey {
   private Finding find(List<PodInfo> pods, @Nullable PodGroupState gang, Snapshot snapshot) {
     PodInfo largest = Collections.max(pods, Comparator.comparing(amounts::of,
         Comparator.comparing((QueueAmounts each) -> each.get(QueueResource.GPU)).thenComparing(each -> each.get(QueueResource.CPU))));
-    return findings.computeIfAbsent(jobOf(largest, pods, gang, snapshot), job -> {
+    FreeRoom.Job job = jobOf(largest, pods, gang, snapshot);
+    Finding finding = ofFullCluster.getOrDefault(job, findings.get(job));
+    if (finding == null) {
       FreeRoom room = freeRoomFor(job, largest, snapshot);
-      return new Finding(room, job.each().isZero() ? null : PlacementRefusals.shortage(room));
-    });
+      finding = new Finding(room, job.each().isZero() ? null : PlacementRefusals.shortage(room));
+      (finding.isFull() ? ofFullCluster : findings).put(job, finding);
+    }
+    return finding;
   }
 
   private FreeRoom freeRoomFor(FreeRoom.Job job, PodInfo member, Snapshot snapshot) {
