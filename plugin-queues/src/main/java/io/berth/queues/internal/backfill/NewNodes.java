@@ -99,6 +99,7 @@ final class NewNodes {
   private final Set<String> advancedLines = new LinkedHashSet<>();
   private boolean hasHoldChanged;
   private int searchesLeft;
+  private Instant nextCleanUp = Instant.MIN;
 
   private record Kept(WaitingJob job, Set<String> members, NewNodeRoom.Found room, JobRoom hold, Refusal notice) {}
 
@@ -118,8 +119,12 @@ final class NewNodes {
     this.hasTurn = hasTurn;
     Duration period = parts.args().newNodeHold();
     accounts.starting().await(node -> {
-      forgetOldNodes();
-      newUntil.put(node, handle.timers().now().plus(period));
+      Instant now = handle.timers().now();
+      if (!now.isBefore(nextCleanUp)) { // a standby has no reviews, and a pass for each node would grow with their square
+        forgetOldNodes();
+        nextCleanUp = now.plus(period);
+      }
+      newUntil.put(node, now.plus(period));
     });
     BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
     StoredState state = services.storedState;
