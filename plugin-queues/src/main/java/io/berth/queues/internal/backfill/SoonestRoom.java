@@ -77,11 +77,11 @@ final class SoonestRoom {
   private final List<PodInfo> departed;
   /** The UIDs of the members of the job's gang. */
   private final Set<String> own;
-  /** The placed pods that end, in the order in which the job counts on them. */
-  private final List<PodInfo> order;
+  private final List<String> heldBefore;
   /** The pods that must end before the job's queues admit it, by UID. */
   private final Map<String, PodInfo> awaitedAnyway = new LinkedHashMap<>();
 
+  private @Nullable List<PodInfo> order;
   private int neededEnds;
 
   /**
@@ -117,7 +117,7 @@ final class SoonestRoom {
     PodGroupState gang = handle.podGroups().of(job.head());
     own = gang == null ? Set.of()
         : Stream.concat(gang.placed().stream(), gang.pending().stream()).map(PodInfo::uid).collect(Collectors.toSet());
-    this.order = sortEndingPods(heldBefore);
+    this.heldBefore = heldBefore;
     if (!queues.boundsOf(job.head()).isEmpty()) {
       Stream.ofNullable(firstUnderBounds(this::isAdmittedWithout)).flatMap(List::stream).forEach(pod -> awaitedAnyway.put(pod.uid(), pod));
     }
@@ -130,8 +130,7 @@ final class SoonestRoom {
    */
   @Nullable Room find(int likelyEnds) {
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
-    List<PodInfo> further = VictimPrefixSearch.shortest(beyondBounds(order), likelyEnds,
-        pods -> !byLength.computeIfAbsent(pods.size(), _ -> placeWithout(pods)).isEmpty());
+    List<PodInfo> further = firstThatMakeRoom(likelyEnds, byLength);
     if (further == null) {
       return null;
     }
@@ -171,6 +170,25 @@ final class SoonestRoom {
     return placed.isEmpty() ? null : confirm(placed, List.of());
   }
 
+  /**
+   * Returns the shortest beginning of the order without which the job fits, or {@code null}, and notes the places of each probe. The pods
+   * on unreachable nodes are left out unless the job needs them. They are early in the order, so each probe would remove a whole lost zone.
+   */
+  private @Nullable List<PodInfo> firstThatMakeRoom(int likelyEnds, Map<Integer, List<PodInfo>> byLength) {
+    Predicate<List<PodInfo>> makeRoom = pods -> !byLength.computeIfAbsent(pods.size(), _ -> placeWithout(pods)).isEmpty();
+    if ((likelyEnds == 0 || job.isSingle()) && makeRoom.test(List.of())) {
+      return List.of();
+    }
+    List<PodInfo> all = beyondBounds(order());
+    List<PodInfo> reachable = all.stream().filter(pod -> !queues.isLost(pod)).toList();
+    List<PodInfo> enough = VictimPrefixSearch.shortest(reachable, likelyEnds, makeRoom);
+    if (enough != null || reachable.size() == all.size()) {
+      return enough;
+    }
+    byLength.clear();
+    return VictimPrefixSearch.shortest(all, all.size(), makeRoom);
+  }
+
   /** Returns the pods that must end before the job's queues admit it. */
   List<PodInfo> awaitedForBounds() {
     return List.copyOf(awaitedAnyway.values());
@@ -190,10 +208,10 @@ final class SoonestRoom {
     List<PodInfo> endless =
         snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod, now) == null && !EmptyCluster.of(handle).stays(pod))
             .toList();
-    if (endless.isEmpty() || !placeWithout(order).isEmpty()) {
+    if (endless.isEmpty() || !placeWithout(order()).isEmpty()) {
       return List.of();
     }
-    Set<String> nodes = nodesOf(placeWithout(Stream.concat(order.stream(), endless.stream()).toList()));
+    Set<String> nodes = nodesOf(placeWithout(Stream.concat(order().stream(), endless.stream()).toList()));
     return endless.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
   }
 
@@ -226,10 +244,18 @@ final class SoonestRoom {
     Instant free = ends.ofAll(vacating, now);
     return vacating.isEmpty() || free.equals(PodEnds.UNKNOWN)
         ? vacating
-        : order.stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod, now), PodEnds.UNKNOWN).isAfter(free)).toList();
+        : order().stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod, now), PodEnds.UNKNOWN).isAfter(free)).toList();
   }
 
-  private List<PodInfo> sortEndingPods(List<String> heldBefore) {
+  /** Returns the placed pods that end, in the order in which the job counts on them. That reads all pods, which free room does not need. */
+  private List<PodInfo> order() {
+    if (order == null) {
+      order = sortEndingPods();
+    }
+    return order;
+  }
+
+  private List<PodInfo> sortEndingPods() {
     record Ending(PodInfo pod, Instant end, double lack, long onNode) {}
     List<Ending> endings = new ArrayList<>();
     for (NodeInfo node : snapshot.nodes()) {
@@ -341,7 +367,7 @@ final class SoonestRoom {
       return List.of();
     }
     List<Predicate<PodInfo>> bounds = queues.underBoundsOf(job.head());
-    List<PodInfo> underAny = order.stream().filter(pod -> bounds.stream().anyMatch(bound -> bound.test(pod))).toList();
+    List<PodInfo> underAny = order().stream().filter(pod -> bounds.stream().anyMatch(bound -> bound.test(pod))).toList();
     List<PodInfo> enough = VictimPrefixSearch.shortest(underAny, pods -> !pods.isEmpty() && areEnough.test(pods));
     return enough == null ? null : bounds.stream().map(bound -> enough.stream().filter(bound).toList())
         .filter(fewer -> fewer.size() < enough.size() && areEnough.test(fewer)).findFirst().orElse(enough);
