@@ -55,6 +55,7 @@ final class ShortcutCoverageTest {
     waitTogetherAtALimit();
     preferARackThatIsTooSmall();
     assertThat(unreached).noneMatch(place -> place.contains("StartCheck"));
+    askTwoBorrowersAboutATurn();
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
         play(seed, THEMES.get(seed % THEMES.size()));
@@ -165,6 +166,20 @@ final class ShortcutCoverageTest {
     }
     scheduler.start();
     time.advance(Duration.ofSeconds(5));
+  }
+
+  /** In few histories does a borrower get a turn while another borrower waits for victims. */
+  private void askTwoBorrowersAboutATurn() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time, Map.of(), Map.of("reclaimPolicy", "leastLostWork"));
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    List.of("team", "a", "b").forEach(queue -> cluster.create(KaiQueue.of(queue, "").withQuota("cpu", 1000)));
+    cluster.createAll(List.of(Fixtures.node("n").cpu("6").obj(),
+        podOfTeam("old").cpu("6").restartPolicy("Never").phase("Running").startTime(time.now().minusSeconds(7200)).on("n").obj()));
+    scheduler.start();
+    List.of("a", "b").forEach(queue -> cluster.create(podOfTeam(queue).label("kai.scheduler/queue", queue).restartPolicy("Never").obj()));
+    time.advance(Duration.ofMinutes(15));
   }
 
   private static PodFixture podOfTeam(String name) {

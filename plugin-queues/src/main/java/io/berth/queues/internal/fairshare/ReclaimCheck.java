@@ -278,6 +278,14 @@ public final class ReclaimCheck {
     return over != null && !giver.allocatable().exceeds(running(giver).minus(amounts), over);
   }
 
+  /** Returns false if {@link #keepsShareWithout} is false for these amounts or larger ones, whatever else is taken. */
+  public boolean mayKeepShareWithout(QueueShare queue, ShareAmounts amounts) {
+    QueueShare giver = giverOf(queue);
+    ShareAmounts used = running(giver);
+    return isOrphan(queue) || ShareAmounts.RESOURCES.stream()
+        .anyMatch(resource -> used.exceeds(giver.allocatable(), resource) && !giver.allocatable().exceeds(used.minus(amounts), resource));
+  }
+
   private String describeExcess(QueueShare queue, String name, ShareAmounts bound) {
     QueueResource resource = requireNonNull(running(queue).excess(bound));
     return "queue " + queue.name() + " uses " + resource.format(running(queue).get(resource)) + ", over its " + resource + " " + name

@@ -12,6 +12,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.victims.EvictionHarm;
+import io.berth.services.internal.victims.VictimPrice;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class ChainedReclaims {
   private final Map<Source, Optional<PricedUnit>> cheapest = new HashMap<>();
   /** The queues whose every unit has the addition in its price. */
   private final Set<String> pricedIn = new HashSet<>();
+  private int comparisons;
 
   private record Source(QueueShare queue, boolean forLoan, QueueResource resource) {}
 
@@ -70,6 +72,13 @@ final class ChainedReclaims {
         .reduce(EvictionHarm.NONE, EvictionHarm::plus);
   }
 
+  /** Returns how many pairs of queues have been compared since the last call. That grows with the square of the queues. */
+  int takeComparisons() {
+    int count = comparisons;
+    comparisons = 0;
+    return count;
+  }
+
   private static QueueResource scarceOf(PricedUnit unit) {
     return unit.size(QueueResource.GPU) > 0 ? QueueResource.GPU : QueueResource.CPU;
   }
@@ -90,6 +99,7 @@ final class ChainedReclaims {
     if (check.excess() != null) {
       return Optional.empty();
     }
+    comparisons += offered.size();
     return offered.keySet().stream().filter(check::mayTakeFrom).flatMap(other -> {
       boolean isLoan = check.isLoanFrom(other);
       return cheapest.computeIfAbsent(new Source(other, isLoan, scarce), this::cheapestOf).stream()
@@ -97,9 +107,17 @@ final class ChainedReclaims {
     }).min(Comparator.comparing(next -> next.priceForItsSize(scarce)));
   }
 
+  /** The rule for loans costs more than a price, so it is asked only about a unit that would be the cheapest so far. */
   private Optional<PricedUnit> cheapestOf(Source source) {
-    return requireNonNull(offered.get(source.queue)).stream()
-        .filter(unit -> unit.size(source.resource) > 0 && (!source.forLoan || givers.losesLittle(unit.firstPod())))
-        .min(Comparator.comparing(unit -> unit.priceForItsSize(source.resource)));
+    PricedUnit best = null;
+    VictimPrice lowest = null;
+    for (PricedUnit unit : requireNonNull(offered.get(source.queue))) {
+      VictimPrice price = unit.size(source.resource) > 0 ? unit.priceForItsSize(source.resource) : null;
+      if (price != null && (lowest == null || price.compareTo(lowest) < 0) && (!source.forLoan || givers.losesLittle(unit.firstPod()))) {
+        best = unit;
+        lowest = price;
+      }
+    }
+    return Optional.ofNullable(best);
   }
 }

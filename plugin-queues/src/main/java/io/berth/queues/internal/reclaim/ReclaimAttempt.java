@@ -225,6 +225,16 @@ final class ReclaimAttempt {
     return new Entitlement(shared, starting, job, job.demand(queues), scope);
   }
 
+  /** Returns false if the rules keep a job of this queue and size out of all three offers. That takes no search. */
+  boolean mayTake(QueueShare queue, QueueAmounts size) {
+    if (job.hasLowerPriorities(queues) || fitsQuotaOfTeam() || queues.alternatives().haveChoice(job.core())) {
+      return true; // other victims may free quota, or a smaller demand may need less
+    }
+    ReclaimCheck check = entitlement(Entitlement.Scope.NONE).check();
+    return check.mayTakeFrom(queue)
+        && (!shared.args.savesWork() || !check.isLoanFrom(queue) || check.mayKeepShareWithout(queue, ShareAmounts.of(size)));
+  }
+
   private boolean borrowsOnlyThroughSiblings(ReclaimCheck check) {
     QueueShare leaf = job.queue();
     if (!shared.args.savesWork() || leaf.path().size() == 1 || !fitsQuotaOfTeam()) {
@@ -388,7 +398,7 @@ final class ReclaimAttempt {
 
   private Outcome searchOffer(ReclaimOffer offer, ReclaimCheck atBest, Entitlement entitlement, List<PricedUnit> own) {
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
-    List<PricedUnit> offered = offer.units();
+    List<PricedUnit> offered = offer.unprotected().toList();
     steps.read(offered.size());
     List<PodInfo> leaving = leavingToCountOn();
     BorrowedRoom borrowed = entitlement.preempts() ? BorrowedRoom.NONE : BorrowedRoom.yieldingTo(job, shared);
@@ -404,7 +414,10 @@ final class ReclaimAttempt {
     if (!entitlement.preempts() && fitsAlready(waiting, trials)) {
       return new Refused(Refusal.NOT_NEEDED);
     }
-    List<PricedUnit> units = idleGpus().addedTo(Stream.concat(offered.stream(), own.stream()).toList());
+    if (own.isEmpty() && borrowed.requests().isEmpty() && !offer.hasLastResort() && lacksGpusInAnyCase(offered, rule, trials)) {
+      return noRoom(offer);
+    }
+    List<PricedUnit> units = idleGpus().addedTo(Stream.concat(offer.units(steps).stream(), own.stream()).toList());
     VictimSearch.Result result = choose(units, offer, rule, trials);
     Choice choice = result.choice();
     if (!borrowed.requests().isEmpty() && (choice == null || !choice.victims().isEmpty())) {
@@ -425,6 +438,16 @@ final class ReclaimAttempt {
         (cheapest, among) -> entitlement.preempts() ? cheapest : nearOtherServers(cheapest, among, rule, trials);
     return found(packed.apply(choice, units), rule, offer.firstEnd().isPresent() || !own.isEmpty(), BorrowedRoom.NONE, units,
         some -> searchAgain(choice, some, rule, trials).map(cheapest -> packed.apply(cheapest, some)).filter(this::isWithinLimits));
+  }
+
+  /**
+   * Takes the first step of a search before the units get their prices for the job, if it will probably be the last. That is the usual case
+   * for a loan, which may take all small servers of a cluster, but no job that has run for long.
+   */
+  private boolean lacksGpusInAnyCase(List<PricedUnit> offered, ReclaimRule rule, PlanningTrials trials) {
+    return job.demand(queues).get(QueueResource.GPU).signum() > 0 && !offered.isEmpty()
+        && offered.stream().noneMatch(unit -> unit.size(QueueResource.GPU) > 0)
+        && VictimSearch.isHopeless(givers.inventory, job.asWaiting(), offered, rule, trials, steps);
   }
 
   /** Jobs beyond the queue's quota may evict no long job, so they do not count as needing its GPUs. */

@@ -7,6 +7,7 @@ import io.berth.queues.internal.fairshare.ReclaimCheck;
 import io.berth.queues.internal.reasons.Obstacle;
 import io.berth.queues.internal.search.LostWork;
 import io.berth.queues.internal.search.PricedUnit;
+import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.VictimSet;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -84,8 +85,8 @@ final class ReclaimOffer {
         break; // the other jobs are younger still
       }
       boolean isInPool = !visits || entry.unit().pods().stream().anyMatch(pod -> shared.strays.runsInPoolOf(job.queue(), pod.info()));
-      if (forLoan && !LostWork.isLittleAfter(entry.unit().firstPod(), ofQueue)
-          && running.protectedUntil(entry.started(), ofQueue, Instant.MIN) != null) {
+      if (forLoan && running.protectedUntil(entry.started(), ofQueue, Instant.MIN) != null
+          && !LostWork.isLittleAfter(entry.unit().firstPod(), ofQueue)) {
         obstacles.add(Obstacle.TOO_MUCH_WORK); // by the time at which its protection ends
       } else if (isInPool && !isProtected(entry, ofQueue)) {
         units.add(entry.unit());
@@ -172,10 +173,11 @@ final class ReclaimOffer {
   }
 
   /** Returns the units without any protection, at their prices for the job. */
-  List<PricedUnit> units() {
+  List<PricedUnit> units(StepBudget steps) {
     List<PricedUnit> all = new ArrayList<>();
     unprotected.forEach((queue, units) -> all.addAll(
         !shared.args.savesWork() || units.isEmpty() || ReclaimCheck.isOrphan(queue) ? units : ownersLast(queue, chains.priced(queue))));
+    steps.read(chains.takeComparisons());
     return all;
   }
 

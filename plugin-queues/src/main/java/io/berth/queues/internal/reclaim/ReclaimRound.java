@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -164,19 +165,29 @@ final class ReclaimRound {
     Set<String> started = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
     QueueShare queue = shared.shares.byName().get(shared.queues.job(winners.get(0)).membership().queue());
     jobs.stream().map(this::giversFor).distinct().forEach(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0)));
+    QueueAmounts size = shared.queues.demandOf(winners);
     for (AskingJob job : jobs) {
       if (queue == null || steps.isSpent()) {
         break;
       }
       ReclaimAttempt attempt = newAttempt(job).lookingAheadTo(horizon);
-      boolean mayTake =
-          !job.queue().equals(queue) && !attempt.entitlement(Entitlement.Scope.NONE).check().isGuaranteed(queue, ShareAmounts.ZERO);
-      if (mayTake && LoopFailures.forJob("the reclaim", job.head(), () -> outcomeOf(attempt, job) instanceof ReclaimAttempt.Found found
-          && found.choice().victims().stream().map(PodInfo::uid).anyMatch(started::contains), () -> false)) {
+      if (job.queue().equals(queue) || attempt.entitlement(Entitlement.Scope.NONE).check().isGuaranteed(queue, ShareAmounts.ZERO)) {
+        continue;
+      }
+      if (!attempt.mayTake(queue, size)) {
+        services.shortcutCheck.expectSame("that a waiting owner takes the winner", false, () -> takesAny(started, job,
+            () -> new ReclaimAttempt(shared, giversFor(job), starting, job, new ReclaimAttempt.Lifted(horizon, false),
+                StepBudget.ofTask(shared.queues)).searchAllOffers()));
+      } else if (takesAny(started, job, () -> outcomeOf(attempt, job))) {
         return Optional.of(job.members().get(0));
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean takesAny(Set<String> uids, AskingJob job, Supplier<ReclaimAttempt.Outcome> search) {
+    return LoopFailures.forJob("the reclaim", job.head(), () -> search.get() instanceof ReclaimAttempt.Found found
+        && found.choice().victims().stream().map(PodInfo::uid).anyMatch(uids::contains), () -> false);
   }
 
   /** Checks the jobs that rounds pass over. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class WaitingReclaimers implements Remedies.Reclaimers {
   /** The owners ignore the minimum run times that end within this time. */
   private static final Duration SOON = Duration.ofMinutes(10);
+  /** The work of reading an owner's job and rights, even if it then needs no search. */
+  private static final long STEPS_FOR_AN_OWNER = 4;
 
   private final SharedFairShare shared;
   private final Handle handle;
@@ -104,6 +106,7 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
     if (owners.isEmpty()) {
       return Optional.empty();
     }
+    steps.spend(STEPS_FOR_AN_OWNER * owners.size());
     TrialView afterStart = view.without(shared.queues.planned().leaving()).without(shared.queues.ended().all())
         .withStarted(otherWinners(Stream.concat(job.stream(), view.gone().stream()).toList())).withStarted(arriving);
     Set<String> started = afterStart.started().stream().map(PodInfo::uid).collect(Collectors.toSet());

@@ -29,6 +29,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -253,6 +254,36 @@ final class JobNeeds {
   private Predicate<NodeInfo> poolOf(PodInfo member) {
     PoolRule pool = inventory.queues.nodePoolOf(member);
     return node -> pool == null || pool.allows(node.labels());
+  }
+
+  /**
+   * Returns the resources that a node could lack for the members, whatever else leaves it. It has enough of the others for as many members
+   * as would fit it if it were empty.
+   */
+  List<ResourceName> mayBeLackingOn(NodeInfo node, List<Kind> kinds) {
+    double[] needed = new double[gpuColumn + 1];
+    for (Kind kind : kinds) {
+      double[] each = kind.need.amounts();
+      double places = kind.members.size();
+      for (int i = 0; i < resources.size(); i++) {
+        long allocatable = node.allocatable().get(resources.get(i));
+        places = allocatable > 0 && each[i] > 0 ? Math.min(places, Math.floor((double) allocatable / each[i])) : places;
+      }
+      if (each[gpuColumn] > 0) {
+        places = Math.min(places, Math.ceil(inventory.queues.nodes().of(node).gpus() / each[gpuColumn]));
+      }
+      for (int i = 0; i < resources.size(); i++) {
+        needed[i] += places * each[i];
+      }
+    }
+    double[] free = roomOn(node).amounts();
+    List<ResourceName> lacking = new ArrayList<>(1);
+    for (int i = 0; i < resources.size(); i++) {
+      if (free[i] < needed[i]) {
+        lacking.add(resources.get(i));
+      }
+    }
+    return Collections.unmodifiableList(lacking);
   }
 
   /** Returns the node's free room, which must not be changed. */

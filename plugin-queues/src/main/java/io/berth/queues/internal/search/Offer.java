@@ -1,5 +1,7 @@
 package io.berth.queues.internal.search;
 
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.resource.ResourceName;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,26 +26,77 @@ final class Offer {
   final VictimRule rule;
   final JobNeeds needs;
   private final List<PricedUnit> units;
-  private final Map<String, List<PricedUnit>> byNode = new HashMap<>();
-  private final Map<PricedUnit, Boolean> evictable = new HashMap<>();
+  private final Map<PricedUnit, Boolean> evictable;
   private final StepBudget steps;
+  private @Nullable Map<String, List<PricedUnit>> byNode;
   private @Nullable List<PricedUnit> helpingAnywhere;
   private @Nullable Map<String, Double> surpluses;
 
   Offer(Inventory inventory, List<PricedUnit> units, VictimRule rule, JobNeeds needs, StepBudget steps) {
+    this(inventory, units, rule, needs, new HashMap<>(), steps);
+    steps.read(units.size());
+  }
+
+  private Offer(Inventory inventory, List<PricedUnit> units, VictimRule rule, JobNeeds needs, Map<PricedUnit, Boolean> evictable,
+      StepBudget steps) {
     this.inventory = inventory;
     this.units = units;
     this.rule = rule;
     this.needs = needs;
+    this.evictable = evictable;
     this.steps = steps;
+  }
+
+  /**
+   * Returns the offer without the units that cannot make a place for these members, as far as amounts decide. For example, a pod without
+   * GPUs is of no use on a node that lacks only GPUs. Such pods are the cheapest, so a search would otherwise try them first, and in all
+   * their combinations.
+   */
+  Offer withoutUselessUnits(List<JobNeeds.Kind> kinds) {
+    Map<String, List<ResourceName>> lackingByNode = new HashMap<>();
+    Function<String, List<ResourceName>> lackingOn = name -> {
+      NodeInfo node = inventory.snapshot.node(name);
+      return node == null ? List.of() : needs.mayBeLackingOn(node, kinds);
+    };
+    List<PricedUnit> useful = new ArrayList<>();
     for (PricedUnit unit : units) {
-      unit.nodes().forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(unit));
+      if (unit.size(needs.scarce()) > 0 || helpsAnywhere(unit) || freesAny(unit, lackingByNode, lackingOn)) {
+        useful.add(unit);
+      }
     }
-    steps.read(units.size());
+    steps.spend(units.size() - useful.size()); // the caller has listed and priced each of them for this job
+    return useful.size() == units.size() ? this : new Offer(inventory, useful, rule, needs, evictable, steps);
+  }
+
+  private static boolean freesAny(PricedUnit unit, Map<String, List<ResourceName>> known, Function<String, List<ResourceName>> lackingOn) {
+    for (RunningPod pod : unit.pods()) {
+      if (!pod.gpus().isEmpty()) {
+        return true;
+      }
+      for (ResourceName resource : known.computeIfAbsent(pod.info().nodeName(), lackingOn)) {
+        if (pod.info().resources().onNode().get(resource) > 0) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns all units, also those that the rule may yet refuse. */
+  List<PricedUnit> unchecked() {
+    return units;
   }
 
   /** Returns the units with a pod on the node, also those that the rule may yet refuse. */
   List<PricedUnit> uncheckedOn(String node) {
+    if (byNode == null) {
+      byNode = new HashMap<>();
+      for (PricedUnit unit : units) {
+        for (String name : unit.nodes()) {
+          byNode.computeIfAbsent(name, _ -> new ArrayList<>()).add(unit);
+        }
+      }
+    }
     return byNode.getOrDefault(node, List.of());
   }
 

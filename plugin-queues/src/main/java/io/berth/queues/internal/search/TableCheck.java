@@ -23,6 +23,17 @@ record TableCheck(ShortcutCheck check, WaitingJob job, Offer offer, Trials trial
     }
   }
 
+  /** Checks that the other units of the offer add no place to those that the useful ones make. */
+  void checkOthersAreUseless(List<PricedUnit> useful, List<JobNeeds.Kind> kinds, List<List<NodeInfo>> tables) {
+    for (List<NodeInfo> nodes : useful.size() < offer.unchecked().size() ? tables : List.<List<NodeInfo>>of()) {
+      for (JobNeeds.Kind kind : kinds) {
+        if (draftOf(List.of(kind), nodes, useful).table.unseated(0) > draftOf(List.of(kind), nodes, offer.unchecked()).table.unseated(0)) {
+          check.fail("only " + useful + " count as useful for " + job.name() + ", but other units make further places");
+        }
+      }
+    }
+  }
+
   private Draft draftOf(List<JobNeeds.Kind> kinds, List<NodeInfo> nodes, List<PricedUnit> gone) {
     var draft = new Draft(offer, new NodeTable(offer.needs, kinds, nodes, null, steps), steps);
     gone.stream().filter(unit -> !draft.victims.covers(unit)).forEach(draft::add);

@@ -71,6 +71,8 @@ public final class VictimSearch {
   private final StepBudget steps;
   private final Offer offer;
   private final List<JobNeeds.Kind> kinds;
+  /** The part of the offer for tables that know only amounts. Any unit may help against a spread constraint or a filter. */
+  private final Offer byAmounts;
   private final List<List<NodeInfo>> domains;
   private final PlacementTies ties;
   /** Choices that made room on a table, and that the rule or a trial has refused once the job had its nodes. */
@@ -94,6 +96,7 @@ public final class VictimSearch {
     steps.read(inventory.handle.room().reservations().size());
     offer = new Offer(inventory, units, rule, new JobNeeds(inventory, job, units, trials), steps);
     kinds = Surcharges.withinLimits(offer.needs.kindsOf(job.core()), offer, steps);
+    byAmounts = job.isResize() ? offer : offer.withoutUselessUnits(kinds);
     PodGroupState gang = job.gang();
     List<Placement> placements = gang == null || job.isResize() ? List.of() : inventory.handle.planning().trial(gang::placements);
     domains = findDomains(placements);
@@ -115,6 +118,17 @@ public final class VictimSearch {
       }
     }
     return result;
+  }
+
+  /** Returns whether {@link #find} would end at its first step, whatever the prices of the units are. */
+  public static boolean isHopeless(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
+      StepBudget steps) {
+    boolean isHopeless = new VictimSearch(inventory, job, units, rule, trials, steps).isHopeless();
+    if (isHopeless && inventory.services.shortcutCheck.isOn()) {
+      StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
+      findCheapest(inventory, job, units, rule, trials.forCheck(own), own); // it checks its tables
+    }
+    return isHopeless;
   }
 
   private static VictimPrice withBaseLoss(Choice choice) {
@@ -197,6 +211,7 @@ public final class VictimSearch {
     }
     var tables = new TableCheck(check, job, offer, trials, steps);
     tables.run(kinds, domains, units, !hasOtherCores());
+    tables.checkOthersAreUseless(byAmounts.unchecked(), kinds, domains);
     if (tableSeesAllNodes()) {
       tables.run(kinds.stream().map(this::withConstraints).toList(), splitByAffinity(), units, true);
     }
@@ -209,12 +224,13 @@ public final class VictimSearch {
     }
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
-    Choice counted = searchTables(usable, tables, null);
+    boolean isSpread = usable.stream().anyMatch(kind -> kind.spread() != null);
+    Choice counted = searchTables(isSpread ? offer : byAmounts, usable, tables, null);
     if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge() && !hasMiscounted()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
       return searchRepellingDomains();
     }
-    SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
+    SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(offer, members, tables, filters));
     Choice found = confirm(counted);
     if (found == null) {
       found = search.run(usable, trials);
@@ -293,7 +309,7 @@ public final class VictimSearch {
 
   private boolean isHopeless() {
     return !hasOtherCores()
-        && (!offer.canEaseLimits() || domains.stream().allMatch(nodes -> DomainSearch.isHopeless(offer, kinds, nodes, steps)));
+        && (!offer.canEaseLimits() || domains.stream().allMatch(nodes -> DomainSearch.isHopeless(byAmounts, kinds, nodes, steps)));
   }
 
   /** A gang that can choose among unequal members may fit although its smallest core does not. */
@@ -328,10 +344,10 @@ public final class VictimSearch {
   }
 
   /** Returns the cheapest choice of any domain. The domains are ranked by a guess, so that stopping early costs little. */
-  private @Nullable Choice searchTables(List<JobNeeds.Kind> members, List<List<NodeInfo>> among, @Nullable Trials filters) {
+  private @Nullable Choice searchTables(Offer units, List<JobNeeds.Kind> members, List<List<NodeInfo>> among, @Nullable Trials filters) {
     StepBudget forTables = steps.mostOfRest();
     List<DomainSearch> searches = new ArrayList<>();
-    among.forEach(nodes -> searches.add(new DomainSearch(offer, members, nodes, filters, forTables)));
+    among.forEach(nodes -> searches.add(new DomainSearch(units, members, nodes, filters, forTables)));
     Map<DomainSearch, VictimPrice> guesses = new HashMap<>();
     if (searches.size() > 1) {
       searches.removeIf(DomainSearch::isHopeless);
@@ -406,7 +422,7 @@ public final class VictimSearch {
     List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(gone), nodeCost);
     gaveUp = placed.isEmpty() ? steps.isSpent() : gaveUp;
     while (!placed.isEmpty()) {
-      Choice counted = confirm(searchTables(offer.needs.kindsOf(placed), List.of(nodesOf(placed)), null));
+      Choice counted = confirm(searchTables(offer, offer.needs.kindsOf(placed), List.of(nodesOf(placed)), null));
       Choice found = counted != null ? counted : searchInTrials(placed, mayNeedVictimsOnOtherNodes() ? gone : unitsNear(placed));
       if (found != null || steps.isSpent() || !gone.removeAll(refusedAmong(unitsNear(placed)))) {
         return found;

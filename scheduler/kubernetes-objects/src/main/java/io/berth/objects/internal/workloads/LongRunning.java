@@ -30,9 +30,12 @@ public final class LongRunning {
     if (stated != null) {
       return !stated.equalsIgnoreCase("false");
     }
-    return Operators.controllerHas(pod, KindTrait.SESSION)
-        || pod.labels().entrySet().stream()
-            .anyMatch(label -> LABELS.contains(label.getKey()) || LABEL_VALUES.entrySet().contains(label));
+    for (Map.Entry<String, String> label : pod.labels().entrySet()) {
+      if (LABELS.contains(label.getKey()) || LABEL_VALUES.entrySet().contains(label)) {
+        return true;
+      }
+    }
+    return Operators.controllerHas(pod, KindTrait.SESSION);
   }
 
   public static boolean restartsAlways(PodInfo pod) {
