@@ -319,7 +319,12 @@ public final class BackfillQueueView {
 
   /** Returns the budget of one job's search for room. */
   StepBudget newBudget() {
-    return StepBudget.forPods(queues == null ? 0 : queues.placed().size());
+    return StepBudget.forPods(runningPods());
+  }
+
+  /** Returns the number of the placed pods of queues. */
+  int runningPods() {
+    return queues == null ? 0 : queues.placed().size();
   }
 
   /** Returns the pod's queue if fair share orders the queues, or the empty string. */
@@ -370,10 +375,10 @@ public final class BackfillQueueView {
   }
 
   /** Returns the first of some waiting pods that would reclaim from a job, once that runs in the place of the pods that are gone. */
-  Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among) {
+  Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among, StepBudget steps) {
     SharedFairShare shares = fairShare;
     TrialView view = TrialView.REAL.assuming(Assumption.NO_TURNS, Assumption.NO_PAUSES).without(gone);
-    return shares == null ? Optional.empty() : shares.reclaimers.firstToReclaim(job, job, List.of(), view, among, newBudget());
+    return shares == null ? Optional.empty() : shares.reclaimers.firstToReclaim(job, job, List.of(), view, among, steps);
   }
 
   /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */

@@ -264,7 +264,7 @@ final class Turn {
     return holdsNodes && queues.competeForBound(choice.nodes.placed().get(0), pod);
   }
 
-  private List<String> nodes() {
+  List<String> nodes() {
     return Stream.concat(choice.nodes.placed().stream().map(PodInfo::nodeName), choice.later.keySet().stream()).distinct().toList();
   }
 
@@ -486,7 +486,7 @@ final class Turn {
 
   /** A job within its quota ends no turn, since it may take the held room. */
   private @Nullable NoTurn newOwner() {
-    return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing));
+    return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing), queues.newBudget());
   }
 
   private Instant endOfPatience() {

@@ -6,6 +6,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.Verdict;
+import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.DeviceRules;
@@ -70,11 +71,11 @@ final class TurnObstacles {
    *
    * @param among a test of that job, both now and when the turn's job has started
    */
-  @Nullable NoTurn waitingOwner(Turn turn, Predicate<PodInfo> among) {
+  @Nullable NoTurn waitingOwner(Turn turn, Predicate<PodInfo> among, StepBudget steps) {
     Instant due = handle.timers().now().minus(holdAfter);
     Predicate<PodInfo> hasWaited = owner -> !ages.since(owner).isAfter(due);
     PodInfo head = turn.placed().get(0).withNodeName("");
-    return queues.firstToReclaim(turn.placed(), turn.awaited(), hasWaited.and(among))
+    return queues.firstToReclaim(turn.placed(), turn.awaited(), hasWaited.and(among), steps)
         .map(owner -> new NoTurn(Refusal.NOT_NEEDED, () -> !queues.mayReclaim(owner, head), true)).orElse(null);
   }
 

@@ -9,11 +9,13 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.queues.internal.accounting.ObjectChanges;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.PodNeeds;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
+import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.SchedulerServices;
@@ -24,6 +26,7 @@ import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.waiting.Refusal;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +64,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
  * grows with the cluster, up to ten seconds. After a change of a node or of held devices, it runs before the next cycle.
- * No pod can harm a job between two reviews, because the held room stays as it is.
+ * No pod can harm a job between two reviews, because the held room stays as it is. The reviews within one pause share a budget for new
+ * turns, or each of many nodes that join at once would cost a whole one.
  */
 final class Turns implements HeldRoom.TurnGiver {
   private static final String LOOP = "turns";
@@ -96,6 +100,8 @@ final class Turns implements HeldRoom.TurnGiver {
   private Instant reviewedAt = Instant.MIN;
   private Instant ownersCheckedAt = Instant.MIN;
   private Duration pause = Duration.ZERO;
+  private StepBudget forNewTurns = StepBudget.forPods(0);
+  private Instant budgetRenewedAt = Instant.MIN;
   private final Alarm alarm;
 
   /** The key of a pod in the usage books, which report each change of it. The controller is named by its UID. */
@@ -151,7 +157,7 @@ final class Turns implements HeldRoom.TurnGiver {
       }
     });
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> {
-      isReviewUrgent = true;
+      isReviewUrgent |= isUrgent(requireNonNull(after == null ? before : after), after == null);
       forgetRivals();
     });
     services.engine.ifWatched(ResourceKind.RESOURCE_SLICES,
@@ -173,6 +179,12 @@ final class Turns implements HeldRoom.TurnGiver {
     });
     EmptyCluster.of(handle).onChange(this::reviewPauses);
     handle.usage(Turns::readiness).addListener((before, after) -> reviewPauses());
+  }
+
+  /** A node that is deleted or unreachable has no room to offer, so it matters at once only if room is held on it. */
+  private boolean isUrgent(Node changed, boolean isDeleted) {
+    return !(isDeleted || NodeStates.isUnreachable(changed)) || hasNewNodes()
+        || turns.stream().anyMatch(turn -> turn.nodes().contains(changed.getMetadata().getName()));
   }
 
   /** Returns whether turns must leave the hold's room alone, so that its end may let a job have one. */
@@ -410,6 +422,10 @@ final class Turns implements HeldRoom.TurnGiver {
       return;
     }
     pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
+    if (!reviewedAt.isBefore(budgetRenewedAt.plus(pause))) {
+      forNewTurns = queues.newBudget();
+      budgetRenewedAt = reviewedAt;
+    }
     limitTurns.review();
     waiting.refresh();
     if (!waiting.hasPauses()) {
@@ -438,7 +454,7 @@ final class Turns implements HeldRoom.TurnGiver {
   private boolean chooseJobs(Map<Turn, WaitingJob> holders) {
     Set<WaitingOrder.Lane> blocked = new HashSet<>();
     WaitingJob firstBlocked = null;
-    for (int i = 0; i < SEARCHES_PER_REVIEW; i++) {
+    for (int i = 0; i < SEARCHES_PER_REVIEW && !forNewTurns.isSpent(); i++) {
       WaitingJob earlier = firstBlocked;
       WaitingOrder.First first = waiting.first((lane, pod) -> !blocked.contains(lane)
           && (earlier == null || (!earlier.name().equals(yieldsTo.get(lane)) && mayBegin(lane, pod, holders))));
@@ -489,6 +505,8 @@ final class Turns implements HeldRoom.TurnGiver {
     if (!mayBegin(first.lane(), job.head(), holders)) {
       return false;
     }
+    forNewTurns.spend(handle.planning().currentSnapshot().nodes().size());
+    forNewTurns.read(queues.runningPods());
     Turn next = Turn.of(job, parts, List.of());
     if (next == null) {
       List<PodInfo> endless = new SoonestRoom(parts, job, List.of()).endlessPodsInTheWay();
@@ -503,7 +521,7 @@ final class Turns implements HeldRoom.TurnGiver {
     if (!mayBegin(first.lane(), job.head(), holders)) {
       return false;
     }
-    NoTurn owner = obstacles.waitingOwner(next, any -> true);
+    NoTurn owner = obstacles.waitingOwner(next, any -> true, forNewTurns.forNextJob());
     if (owner != null) {
       passOver(job, owner);
       return true;
