@@ -35,8 +35,9 @@ import io.berth.framework.internal.FeatureFactory;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.RequestRule;
-import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.Beans;
 import io.berth.objects.internal.defaults.PodAdmission;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.PendingJob;
 import io.berth.queues.internal.accounting.PluginNames;
@@ -71,6 +72,7 @@ import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.room.PodControllers;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -562,8 +564,10 @@ public final class QueueCapacity
     if (!labels.keySet().removeAll(PodAdmission.TOPOLOGY_LABELS)) {
       return QueuePod.of(pod);
     }
-    return QueuePod.of(PodInfo.of(pod.pod().edit().editMetadata().withLabels(labels).endMetadata().build(), handle.effectiveRequests())
-        .withNodeName(pod.nodeName()));
+    Pod copy = Beans.shallow(pod.pod());
+    copy.setMetadata(Beans.shallow(copy.getMetadata()));
+    copy.getMetadata().setLabels(labels);
+    return QueuePod.of(copy, handle.effectiveRequests()).withNode(pod.nodeName());
   }
 
   private <T> ClusterEventWithHint<T> unlessBlocked(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In a long queue, freed room wakes pods only right before a cycle. The histories therefore judge such a pod after that offer. */
 class OfferedRoomScenarioTest {
@@ -80,6 +82,21 @@ class OfferedRoomScenarioTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"topology.kubernetes.io/zone, 0", "tier, 1"})
+  void theZoneLabelOfARunningPodRetriesNoPodThatFoundNoVictims(String label, int cycles) {
+    nodes.runEach("old", nodes.prepare(BusyNodes.Remedy.PREEMPTION, 1), IntStream.of(0), 1, 8, 1);
+    nodes.add(in("borrower", "next", 8).priority(50).obj());
+    try (Scheduler scheduler = withManualCycles(Integer.MAX_VALUE)) {
+      scheduler.start();
+      settle(scheduler);
+
+      nodes.cluster.update(nodes.podsOf("old").getFirst().edit().editMetadata().addToLabels(label, "a").endMetadata().build());
+
+      assertThat(runCycles(scheduler)).isEqualTo(cycles);
+    }
+  }
+
   private void settle(Scheduler scheduler) {
     do {
       nodes.time.advance(SharedCluster.SETTLE);
@@ -95,9 +112,13 @@ class OfferedRoomScenarioTest {
   }
 
   private Scheduler withManualCycles() {
+    return withManualCycles(0);
+  }
+
+  private Scheduler withManualCycles(int longQueue) {
     Profile profile = DefaultProfile.profile().toBuilder().disable("PrioritySort").enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, handle -> {
-          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(0));
+          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(longQueue));
           return FairShareSettings.kai(nodes.fairShare).create(handle);
         }).build();
     return Scheduler.builder().cluster(nodes.cluster).profile(profile).timers(nodes.time).schedulingExecutor(nodes.time.executor())
