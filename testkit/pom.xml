@@ -26,6 +26,11 @@
       <artifactId>berth-scheduler-services</artifactId>
     </dependency>
     <dependency>
+      <!-- Only the tests name it, but their scope would take it from the modules above too. -->
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>

@@ -23,7 +23,7 @@ class AllowedDependenciesTest {
       framework-api
       kubernetes-objects        tools.jackson.core:* com.fasterxml.jackson.core:jackson-databind
       scheduler-services
-      testkit                   scheduler-services org.junit.jupiter:* org.assertj:assertj-core
+      testkit                   scheduler-services org.junit.jupiter:* org.assertj:assertj-core tools.jackson.core:jackson-databind
       scheduler                 scheduler-services
       plugins-default           scheduler-services
       plugin-defaultpreemption  scheduler-services scenario-runner:test scheduler:test simulator:test plugins-default:test
