@@ -44,6 +44,7 @@ final class HeldResourcePropertyTest {
   private static final int ROUNDS = 8;
   private static final int CPUS = 4;
   private static final List<String> NODES = List.of("a0", "a1", "b0", "b1");
+  private static final List<Drives> SCOPES = List.of(Drives.values());
   private static final Duration TICK = ofSeconds(10);
 
   @Tag("slow")
@@ -51,7 +52,7 @@ final class HeldResourcePropertyTest {
   @EnumSource
   void nothingIsOverfilledEvictedInVainOrLeaked(Drives drives) {
     SeededCases.of(CASES).check(random -> {
-      boolean withQueues = drives == Drives.values()[random.nextInt(Drives.values().length)]; // each seed has them in one scope
+      boolean withQueues = drives == SCOPES.get(random.nextInt(SCOPES.size())); // each seed has them in one scope
       NodeFixture[] nodes = NODES.stream()
           .map(name -> node(name).cpu(Integer.toString(CPUS)).hostname().label(Drives.RACK, name.substring(0, 1)))
           .toArray(NodeFixture[]::new);
