@@ -211,7 +211,7 @@ public final class KaiPodGroups
   }
 
   @Override
-  public @Nullable Inference inferenceOf(PodInfo member) {
+  public InferringSource.@Nullable Inference inferenceOf(PodInfo member) {
     return inferred.inferenceOf(member);
   }
 
