@@ -128,7 +128,7 @@ final class Turn {
   private final List<PodInfo> departed = new ArrayList<>();
   /** The ended pods whose counted amounts were coming free during the turn, and are not released yet. */
   private final List<PodInfo> releasing;
-  /** Whether all awaited pods have ended, and the job cannot start until some of those amounts are released. */
+  /** True if all awaited pods have ended, and the job cannot start until some of those amounts are released. */
   private boolean awaitsRelease;
   private State state = State.DRAINING;
   private Instant obstructedAt;

@@ -78,7 +78,7 @@ final class HandoverScenarioTest {
   private boolean dropsWrites;
   private boolean delaysWrites;
   private boolean failsReads;
-  /** Whether a new leader finds the form of a large state. */
+  /** True if a new leader finds the form of a large state. */
   private boolean isLarge;
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
       .kind(CONFIG_MAPS).writeInterceptor(request -> {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What is in use of each pool, in the cluster or in the present trial. A pod and its objects stand for the same units, so each pod counts
+ * The used amount of each pool, in the cluster or in the present trial. A pod and its objects stand for the same units, so each pod counts
  * with the larger of its need and what they hold. That covers both the time before a controller creates them, and the time after the pod.
  */
 final class PoolUse {

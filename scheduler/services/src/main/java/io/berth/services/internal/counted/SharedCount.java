@@ -90,7 +90,7 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
     return new Winners(pods, Stream.concat(hold.view().awaited().stream(), services.unreleased.all().stream()).toList());
   }
 
-  /** What a pod or its objects still have is in use, and so need not be held. */
+  /** An amount that a pod or its objects still have is in use, and so need not be held. */
   private void addHolds(Winners winners, Map<String, List<Shortage.Hold>> byPool) {
     Map<String, Long> lacking = new HashMap<>();
     for (PodInfo winner : winners.pods) {
