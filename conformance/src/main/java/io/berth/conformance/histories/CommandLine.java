@@ -30,9 +30,9 @@ record CommandLine(long count, long seed, int threads, boolean shrink, boolean p
         --nodes N       nodes of a cluster at most (8)
         --faults none   nothing goes wrong (all)
         --with NAME,... what they are about beside pods and nodes: backfill, constraints, dra or dra-alpha, failover, fit, groups,
-                        moving-clock, new-nodes, opsche, packing, plugins, preemption, profiles, queues, quotas, shared-nodes,
-                        sharing, volumes, waits, workloads, in any combination; or all, which leaves out constraints, failover,
-                        moving-clock, new-nodes and waits
+                        moving-clock, new-nodes, node-resources, opsche, packing, plugins, preemption, profiles, queues,
+                        quotas, shared-nodes, sharing, volumes, waits, workloads, in any combination; or all, which leaves
+                        out constraints, failover, moving-clock, new-nodes, node-resources and waits
         --threads N     how many histories run at once (the number of processors)
         --no-shrink     failing histories are told by their seeds only
         --print         prints the history of the seed and what happens in it
