@@ -29,7 +29,17 @@ import java.util.Set;
  * so they should only read. Pods, nodes and the objects of listers are read-only.
  *
  * <p>An exception, or an answer of {@code null}, counts as an error of the pod at hand, and is logged with the plugin's name. An exception
- * while the scheduler is built or started fails that step, and an {@link Error} ends the scheduler.
+ * while the scheduler is built or started fails that step, and an {@link Error} ends the scheduler. A running scheduler logs each kind of
+ * failure at most once in ten minutes. Outside of the extension points, an exception has these effects:
+ *
+ * <ul>
+ *   <li>An eviction rule, {@code groupOf} or {@code rankOf} counts as having refused the eviction.
+ *   <li>The call of an informer's handler, a listener, an observer, a timer or a task is not repeated.
+ *   <li>After {@code placedInTrial} or {@code prepareNomination}, no pod is evicted for that pod.
+ *   <li>After a {@code SnapshotListener}, the cycle fails, and the plugin misses the remaining changes of that snapshot.
+ *   <li>After a usage function, the plugin's own sums leave the pod out.
+ *   <li>After a formula for effective requests, the pod is counted by upstream's formula.
+ * </ul>
  *
  * <p>To test a plugin, let a JUnit class extend the <em>contract kit</em> that its extension point names, from the package
  * {@code io.berth.testkit.contract} of {@code berth-testkit}. {@code Scenario} in {@code berth-testkit-scenario} runs it in a complete

@@ -45,6 +45,9 @@ import tools.jackson.databind.node.MissingNode;
  * <p>It replaces fabric8's informer, which reconnects forever without reporting a failure (fabric8io/kubernetes-client#7164) and has no
  * limit for a stalled list. The state and all calls of the sink are guarded by this object's lock. The work runs on a thread of the
  * reflector's own, which ends when idle, so that neither parsing nor a slow sink occupies the client's network threads.
+ *
+ * <p>A failed list or watch is retried at most 8 s apart, and a watch that has been silent for 45 s is opened again. Each change is still
+ * delivered only once. After a restore, an object that has gone back to an older version is delivered as deleted and added.
  */
 final class Reflector<T extends HasMetadata> implements RemoteWatch {
   private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);

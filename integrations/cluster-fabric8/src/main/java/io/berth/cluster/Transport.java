@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The timeout of fabric8's HTTP client covers only the head of a response (eclipse-vertx/vert.x#1236), so a stalled body would be
  * awaited forever. This class limits the whole exchange and each pause in the body, and closes the connection when a limit is exceeded.
+ *
+ * <p>A request fails after 75 s, or after 15 s without progress. A killed API server is noticed when its connections close, and a silent
+ * one by the {@link ServerProbe}, within 7 s.
  */
 final class Transport {
   /** Longer than the API server's own limit for a request, which is 60 s. */

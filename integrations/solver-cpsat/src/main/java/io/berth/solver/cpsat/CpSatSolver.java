@@ -21,6 +21,8 @@ import java.util.function.Consumer;
  * returns its best plan so far. {@link Plan#isProvenOptimal} reports whether every phase ended with a proof.
  *
  * <p>Immutable and thread-safe. A run occupies one task of the work executor; with several workers, CP-SAT starts native threads.
+ *
+ * <p>The models do not bound needless moves, since such a bound would weaken every proof. An unproven result is bounded afterwards.
  */
 public final class CpSatSolver implements Solver {
   private final Settings settings;

@@ -34,6 +34,22 @@
  *   <li>{@code PendingReleases} deallocates the claims of victims that were never bound.
  * </ul>
  *
+ * <p>Across the modules, a pod with a claim preempts in these steps:
+ *
+ * <ol>
+ *   <li>In the PostFilter of {@code DefaultPreemption}, {@code PreemptionEvaluator} chooses the victims. In its dry run,
+ *       {@code DeviceSimulator} frees their claims.
+ *   <li>{@code PreemptionExecutor} calls {@code RoomTracker.preempt}, which calls the extension point {@code prepareNomination}.
+ *       {@code NominationLifecycle} chooses the devices, and the engine's {@code NominationRunner} keeps that choice. Without one, no pod
+ *       is evicted.
+ *   <li>The cycle ends, and {@code FailureHandler} gives the node to the {@code Nominator}. {@code NominationChanges} has the choice passed
+ *       to {@code addNomination}, and {@code NominatedDevices} now holds the devices.
+ *   <li>The request's {@code EvictionRun} evicts the victims, while {@code Preemptors} blocks the pod. {@code WakeUps} retries it when
+ *       their claims are free.
+ *   <li>That cycle finds the pod's node. {@code removeNomination} ends the hold, and Reserve takes the devices.
+ *       {@code OpenReservation.review} ends the request when the watch shows the binding.
+ * </ol>
+ *
  * <p>Source: KEP-5690, and pkg/scheduler/framework/plugins/dynamicresources/preemption.go, v1.38.0-rc.0.
  */
 @NullMarked

@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  * </ol>
  *
  * <p>A tie between the best nodes is broken by their {@link Domains}.
+ *
+ * <p>A pod is large if it needs more than half of a node's GPUs. The CPU and memory that a large pod would need on a kept node are kept
+ * too.
  */
 final class Ranking {
   /** The raw score of a node without GPUs. */

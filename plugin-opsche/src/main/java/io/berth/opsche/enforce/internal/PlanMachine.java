@@ -51,7 +51,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transitions of a run. Callbacks carry their run, and do nothing once it has ended. */
+/**
+ * The transitions of a run. Callbacks carry their run, and do nothing once it has ended.
+ *
+ * <p>The paper's plugin records the pods that a run holds back. Here they are read from the scheduling queue at the run's end, so that no
+ * second record can be left behind.
+ */
 final class PlanMachine implements Enforcer {
   private static final Logger LOG = LoggerFactory.getLogger(PlanMachine.class);
   private static final Restriction NONE = new Restriction.None();

@@ -50,6 +50,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The room that an active plan gives out: one slot for each placement and move. A placement's slot belongs to its pod from the start. The
  * vacant slots of a workload are its quota by node, and each goes to one replacement: a pod of the workload that is newer than the plan.
+ *
+ * <p>The paper lets any pod of the workload take a unit of the quota in Reserve, and returns it in Unreserve. Here each pod has one node,
+ * so that it can be nominated and have devices held. It keeps its slot for a retry, and the slot is vacant again only if the pod is
+ * deleted.
  */
 final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);

@@ -14,7 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** The loop of the periodic and stable-queue modes. It ticks at multiples of its interval, and only while pods are pending. */
+/**
+ * The loop of the periodic and stable-queue modes. It ticks at multiples of its interval, and only while pods are pending.
+ *
+ * <p>A stable queue whose state is solved is checked once in each idle window, and not at each poll as in the paper, because a check takes
+ * a snapshot.
+ */
 final class BackgroundTrigger implements Trigger {
   private final Handle handle;
   private final OpscheArgs args;

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
 /**
  * Starts runs that can achieve something: not for a state that is already solved, and not soon after a failure. The backoff matters
  * because a failed plan leaves new pods behind, so the next state looks unsolved and the same pods would be moved again.
+ *
+ * <p>The paper skips solved states only in its background modes. Here all modes do, or every retry of every pending pod would call the
+ * solver. A state includes labels, taints, tolerations, budgets and free devices, since they change which plans exist.
  */
 final class Launcher {
   private static final String LOOP = "plans";

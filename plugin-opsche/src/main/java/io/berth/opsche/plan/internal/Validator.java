@@ -47,6 +47,10 @@ import java.util.stream.Stream;
  * Order  no job has room coming free, or would be reclaimed at once
  * Gang  the group cycle accepts each gang      Filter  each pod's profile accepts its destination
  * </pre>
+ *
+ * <p>A source node must be ready and not cordoned, unless it is to be emptied, since nodes are cordoned before they are drained. Taints
+ * matter only on destinations. V5 covers the resources that arriving pods request, so an overcommitment that the plan does not add to is no
+ * reason to discard it.
  */
 public final class Validator {
   /** The name of the check that asks the victim rules. */

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One check of a plan against the scheduler's victim rules. Each victim is judged with the pending pods that it serves as preemptors:
  * those that arrive on its node, and those that the moves to its node serve. A move that only empties a node serves no pod.
+ *
+ * <p>If several winners get a victim's node, all must be allowed to take the victim, unless those that are allowed need its room anyway.
+ * Otherwise a small pod could cover for a pod of another queue.
  */
 final class VictimCheck {
   private final RoomService room;

@@ -5,7 +5,11 @@ import io.berth.opsche.solver.Solver;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 
-/** The solvers that an option or a configuration can name. */
+/**
+ * The solvers that an option or a configuration can name.
+ *
+ * <p>CP-SAT is loaded by the name of its class. Even an optional dependency would make {@code ./berth} download OR-Tools.
+ */
 public final class Solvers {
   /** The local search, the same with {@link LocalSearch#thorough}, and the solver of {@code berth-solver-cpsat}. */
   public static final List<String> NAMES = List.of("local", "thorough", "cpsat");

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  * The answers of the victim rules for one planning run. They are read only after the rules have rejected a plan, since that takes a
  * call for each pair of pending and running pod. Each further rejection tightens them: first they protect the victims on a pending
  * pod's own node, then those on all nodes.
+ *
+ * <p>A rule about one pod pins that pod instead. So a cluster without rules pays for no pairs, and gets the paper's plans.
  */
 public final class VictimRuleAnswers {
   /** The pairs read in one round for pods that were not rejected themselves. */

@@ -40,6 +40,9 @@ import java.util.stream.Stream;
  *
  * <p>For example, a queue is at its limit of 16 GPUs. A gang needs 8, and waits for a node on which the queue uses 6. Two GPUs are kept at
  * first, and all eight once that node is empty. Room that other pods of the queue release thus goes to the gang first.
+ *
+ * <p>Holds without a node are not in the {@code HeldRoom}, and get here through {@code SchedulerQueues.holdInQueues}. Quota that is a last
+ * resort counts as open, and every winner passes it.
  */
 public final class JobRoomInQueues {
   private final Handle handle;

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lost pods of a gang, a service or a job in the stored state. No object shows the node and the size of a pod that was deleted.
  *
+ * <p>A loss that is too large for the state is cut pod by pod, so that a gang keeps most of its nodes.
+ *
  * @param devices by node, or for a job by the UID of the pod
  */
 record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult>> devices, Instant firstGone, Instant lastGone) {

@@ -51,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pods and specs come by different watches. So a pod waits while its workload's spec is unknown, is suspended, or has no such pod.
  * Otherwise the first pods of a job, or of a larger version of it, would be bound one by one.
+ *
+ * <p>A role is left out of the gang once one of its pods has another scheduler, a PodGroup or no queue. A finished PyTorchJob or MPIJob is
+ * no gang.
  */
 public final class InferredGangs {
   private static final Answer NONE = new Answer.None();

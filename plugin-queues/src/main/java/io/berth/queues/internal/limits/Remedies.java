@@ -72,8 +72,10 @@ import org.jspecify.annotations.Nullable;
  * of the earlier ones. A round of reclaims looks for room that is coming free itself, but only for a pod within its share.
  *
  * <p>A preemption can run no trial inside its cycle. So if such room may suffice, or there may be an objection to its victims, the pod is
- * checked in a task and preempts in its next cycle.
- * For example, a reclaim frees eight GPUs for a pod that needs one. A second pod gets one of the other seven.
+ * checked in a task and preempts in its next cycle. An objection is checked again after each round and each release of claims, or when its
+ * time is up.
+ *
+ * <p>For example, a reclaim frees eight GPUs for a pod that needs one. A second pod gets one of the other seven.
  */
 public final class Remedies implements QueueListener {
   private static final String CHECK_FIRST = "room that is coming free, and the quotas of other queues, are checked first";

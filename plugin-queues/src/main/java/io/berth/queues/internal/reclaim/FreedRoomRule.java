@@ -51,6 +51,15 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a job of eight GPUs waits, and a pod of one GPU ends. If the other seven GPUs of that node run lower priorities of the
  * job's queue, the job is retried and preempts them. If they run another queue's pods, it is not. Lower priorities on other nodes do not
  * matter, since the job's last cycle has seen them, or the job is retried when they become possible victims.
+ *
+ * <p>That is safe only if the change cannot help the job on another node. So a job is retried as usual if the hint of a spread constraint,
+ * a pod affinity, a volume or a custom plugin asks for it, if it names a shared claim, or if it lacks devices in a cluster where several
+ * nodes can use one device. So is a job whose queue has a limit and whose charge depends on its nodes or members, one whose profile has a
+ * custom PostFilter plugin, and one whose last attempt met a plan. A gang is never passed over if the answer for one member may depend on
+ * the others.
+ *
+ * <p>A plan can help a job that fits no freed node. So in OPSche's mode {@code scheduling-failure}, the solver has one run, a second after
+ * jobs were passed over.
  */
 final class FreedRoomRule implements WakeUpRule {
   /** A trial on more nodes would save nothing over a cycle. */

@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next pod that a workload creates after an eviction is the victim's replacement, and inherits its {@link Past}. After
  * {@link NodeLosses}, it inherits only the age.
+ *
+ * <p>The age of an evicted job is stored. The age of its owner would not do, since that would also favour pods that replace no victim, such
+ * as the later pods of a sweep.
  */
 public final class ReplacedPods {
   private static final int REMEMBERED_WORKLOADS = 10_000;

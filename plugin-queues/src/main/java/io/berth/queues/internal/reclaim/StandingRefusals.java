@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of a long queue that were refused as above their queue's share, and still are. Rounds pass over them, so that a round costs an
- * attempt only for the jobs that may reclaim.
+ * attempt only for the jobs that may reclaim. A refusal ends when the job would fit the share without the queue's lower priorities, when
+ * it changes or asks again, or when the queue becomes short.
  *
  * <p>For example, a queue uses 39 GPUs of a share of 40, and 500 different jobs wait in it. Those of two GPUs or more keep their refusal.
  * If the queue runs lower priorities with three GPUs, only those of five or more do. The others may reclaim and preempt together.

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * The units that may keep a pod out of a zone or rack, by its anti-affinity, by theirs, or by its spread constraint. This is a
  * guess from labels alone, which trials confirm. Rules about hostnames are left out, since they concern no other node. The user of the
  * pod's {@code ReadWriteOncePod} volume keeps it out of the whole cluster.
+ *
+ * <p>For each node, a reclaim adds the cost of evicting these units to the cost of the node's own candidates. It tries the four cheapest
+ * nodes of each zone or rack.
  */
 final class RepellingUnits {
   private static final String HOSTNAME = "kubernetes.io/hostname";

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * The jobs whose required pods report a {@link StartError}, each with its {@link ErrorClock}. A clock outlives the pods of a gang, so that
  * an operator's restart does not renew it. It ends with an eviction, a new template, a success, a checkpoint, or ten minutes in which all
  * required pods have run.
+ *
+ * <p>A new leader also starts a clock again if no scheduler has led for five to ten minutes, or if a member has succeeded.
  */
 final class FailingJobs {
   /** Most errors are over sooner, and every pod lacks its sandbox for a moment. They cost no write and change no message. */

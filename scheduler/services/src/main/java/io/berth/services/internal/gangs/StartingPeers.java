@@ -9,6 +9,10 @@ import io.berth.objects.internal.workloads.Operators;
  * The required members of a job that are still starting, and the errors that they excuse. A pod crashes when it gives up on a peer. But
  * an init container may also wait for the crashing pod, and would then excuse it for ever.
  *
+ * <p>No crash counts while a required member pulls or lacks its sandbox, or while the leader is starting. While a member runs its init
+ * containers, the leader's crashes count fully, and a launcher's do not count. Those of another member count only in a main container, and
+ * are doubtful.
+ *
  * @param anyStarts whether a required member is still starting
  * @param anyPulls whether a required member is starting outside of its init containers, so that it waits for no peer
  * @param leaderStarts whether a member that the others wait for is starting

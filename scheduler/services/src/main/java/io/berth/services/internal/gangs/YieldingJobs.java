@@ -23,6 +23,9 @@ import java.util.function.BooleanSupplier;
  * gate opens only while a replacement fits into free room that no other job can use.
  *
  * <p>After that pause, a job may evict the one that it let in. So the pause doubles each time that the same job fails again on its return.
+ *
+ * <p>The pause grows to at most eight periods. It is one period again after a new template, after a restart of the scheduler, and if the
+ * job has had no error for as long as its last pause since that ended.
  */
 final class YieldingJobs {
   private static final Duration LONGEST_STORED = Duration.ofDays(1);

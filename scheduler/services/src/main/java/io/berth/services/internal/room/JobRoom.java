@@ -46,24 +46,76 @@ public final class JobRoom implements RoomHold {
 
   /**
    * The reason why room is held. Whatever depends on it is a switch without a default, so a new reason does not compile until it has a
-   * precedence, a message and a metric. {@code docs/architecture.md} lists who may pass each hold, and what ends it.
+   * precedence, a message and a metric.
+   *
+   * <p>Any pod may use the room that a hold leaves over. The held room itself is open to the pods that it is for, to system-critical pods
+   * and to those of DaemonSets. Deferred resizes pass all holds but those for replicas, and {@link RoomPrecedence} says when a winner does.
+   * Each reason names the other pods that pass. An <em>owner</em> is a job within its queue's quota, provided that the hold's job exceeds
+   * the quota of its queue. A <em>last resort</em> is open only to a job that fits nowhere else.
    */
   public enum Reason {
-    /** A waiting job is first in line, and collects nodes as their pods end. Created by {@code Turn}. */
+    /**
+     * A waiting job is first in line, and collects nodes as their pods end. Created by {@code Turn}.
+     *
+     * <p>Higher priorities pass, and so do pods that end before the job's start, and the pods of {@link #LOST_MEMBERS}, {@link #REPLICAS}
+     * and {@link #LATER_PODS}. At equal priority, broken gangs and older jobs of the same queue and size pass. Owners do as a last resort.
+     *
+     * <p>The hold ends when the job starts, wins a request or is deleted, when another job goes before it, when its room is lost, or when
+     * {@code progressDeadline} passes without progress. It is not stored: a new leader reads it from the pods' condition.
+     */
     TURN,
-    /** A job that its queue's limit blocks collects that limit, and no nodes. Created by {@code LimitTurn}. */
+    /**
+     * A job that its queue's limit blocks collects that limit, and no nodes. Created by {@code LimitTurn}.
+     *
+     * <p>The same pods pass as for a {@link #TURN}, and also the jobs whose turns go before it. The hold ends when the job starts, changes
+     * or gets an ordinary turn, when {@code progressDeadline} passes without progress, or when the job has asked for nodes for twice
+     * {@code nodeProvisionTime}. It is not stored either.
+     */
     TURN_AT_LIMIT,
-    /** A waiting gang keeps its first new nodes while the others are starting. Created by {@code NewNodes}. */
+    /**
+     * A waiting gang keeps its first new nodes while the others are starting. Created by {@code NewNodes}.
+     *
+     * <p>Owners, higher priorities, and the pods of {@link #LOST_MEMBERS}, {@link #REPLICAS} and {@link #LATER_PODS} pass as a last resort.
+     * No borrower passes a gang within its quota. The hold ends when the gang starts or is no longer first in its queue, when the nodes
+     * become too few, or after {@code newNodeHold}. Its nodes and their expiry are stored.
+     */
     STARTING_NODES,
-    /** A gang awaits the replacements of members that it has lost by accident. Created by {@code GangMemberHolds}. */
+    /**
+     * A gang awaits the replacements of members that it has lost by accident. Created by {@code GangMemberHolds}.
+     *
+     * <p>Higher priorities pass, and owners do as a last resort. If no member survives, broken gangs and older equal jobs of its priority
+     * pass too. While the hold covers a replica, the rules of {@link #REPLICAS} apply instead. It ends when the gang is whole or evicted,
+     * when no replacement will come, or {@code lostMemberHold} after the Job's backoff. It is stored.
+     */
     LOST_MEMBERS,
-    /** A job keeps its place in its team's line until its controller has replaced its pods. Created by {@code LostJobHolds}. */
+    /**
+     * A job keeps its place in its team's line until its controller has replaced its pods. Created by {@code LostJobHolds}.
+     *
+     * <p>All pods pass except the same queue's lower priorities, and its younger jobs of equal priority. The hold ends when the
+     * replacements exist, when none will come, or {@code lostMemberHold} after the Job's backoff. It is stored.
+     */
     LOST_JOB,
-    /** A service awaits the replacements of its replicas. Created by {@code ReplicaRoom} and {@code SystemPodHolds}. */
+    /**
+     * A service awaits the replacements of its replicas. Created by {@code ReplicaRoom} and {@code SystemPodHolds}.
+     *
+     * <p>If the replicas are preemptible, a higher priority of the same queue passes as a last resort. The hold ends when the replacement
+     * gets a node, is not needed or is above the quota, or after {@code replicaHold}. Those of {@code SystemPodHolds} admit no further pod,
+     * and only they are not stored.
+     */
     REPLICAS,
-    /** A job has started with one pod, and has yet to create the others. Created by {@code LaterPods}. */
+    /**
+     * A job has started with one pod, and has yet to create the others. Created by {@code LaterPods}.
+     *
+     * <p>Higher priorities pass. The hold ends when the later pods are placed, or five minutes after the first one has started. On a
+     * cluster that scales, it lasts while pods of the job are pending. It is not stored.
+     */
     LATER_PODS,
-    /** A gang that has evicted has lost a node or a member, and keeps its other places while it searches. Created by {@code KeptPlaces}. */
+    /**
+     * A gang that has evicted has lost a node or a member, and keeps its other places while it searches. Created by {@code KeptPlaces}.
+     *
+     * <p>New pods pass if they could have passed the gang's request. The hold ends when the gang finds room or is refused, when a member is
+     * deleted, or after three minutes. It lasts up to 15 while the gang lacks a member and its victims are stopping. It is not stored.
+     */
     KEPT_PLACES;
 
     /** Returns whether such a hold has only stand-ins, and no pending pod. */

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       that of all preemptors on other nodes than its own.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back. If they are of
- *       its queue, it also holds the room against other queues, which could not have preempted them. A borrower does not against an owner.
+ *       its queue, it also holds the room against other queues, which could not have preempted them. A borrower does not against an owner,
+ *       unless that can reclaim other room within two minutes.
  * </ol>
  *
  * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with

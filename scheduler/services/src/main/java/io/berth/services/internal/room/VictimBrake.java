@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops reclaims and plans that keep evicting one workload without a lasting gain. A request has no lasting gain if it is abandoned after
  * an eviction, or if one of its winners is evicted within ten minutes. Requests that were open at the same time count as one round.
+ *
+ * <p>After three such rounds in a row within an hour, the workload is spared for ten minutes. The pause doubles each further time, up to 21
+ * hours.
  */
 final class VictimBrake implements RoomListener {
   private static final Logger LOG = LoggerFactory.getLogger(VictimBrake.class);

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Another node may lose at most twice as much, since the node's fault may be over, and since a tenant must not be able to shield a node
  * at any price to others. Only a job that has evicted in vain pays any price to avoid a hanging victim's node: one more such victim would
  * cost it an hour's back-off, and it would have to pay that price afterwards anyway.
+ *
+ * <p>The other node's victims must break no more disruption budgets, but may have a higher priority.
  */
 public final class AvoidedNodes {
   /** The time that each victim loses in a comparison, besides its work. Otherwise any choice would be far dearer than a new pod. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a run going while room is held for a lost member, a replica or a starting gang, since a pending pod may get it afterwards. Capacity
  * questions do not wait: they change the cluster step by step, and minutes between two steps would change the order of the pending pods.
+ *
+ * <p>A run waits for a hold that ends within 30 minutes. It warns of a later end, unless that comes within a day and starts no pod.
  */
 final class AwaitedHolds implements SimulationFeature {
   private final Assembly assembly;

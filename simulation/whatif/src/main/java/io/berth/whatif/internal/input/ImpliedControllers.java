@@ -47,6 +47,8 @@ import java.util.stream.Stream;
  * Infers the controllers that pods name and the input lacks. An inferred controller is satisfied: it creates and deletes no pod until
  * something changes. Pods that no such controller explains, such as pods without a common label, get none. Nor do the pods of a
  * StatefulSet whose ordinals have a gap.
+ *
+ * <p>An inferred controller has its newest pod as its template, and as many replicas as it has pods.
  */
 final class ImpliedControllers {
 

@@ -43,6 +43,9 @@ import java.util.stream.Stream;
 /**
  * How many nodes of a kind the pending pods need. Nodes join one at a time, each getting its DaemonSet pods first, until no pod is pending
  * or a new node takes none and brings no gang closer to its minimum.
+ *
+ * <p>With the default profile and 100 or more pending pods, the pods for which no node has room are not tried. Rarely, that changes the
+ * order of two attempts, and so the answer.
  */
 public record NodesNeededQuestion(Subject name) implements CapacityQuestion<NodesNeeded> {
 
