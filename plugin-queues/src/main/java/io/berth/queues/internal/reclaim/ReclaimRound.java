@@ -13,6 +13,7 @@ import io.berth.queues.internal.limits.NodeWaits;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.reasons.ReclaimRefusals;
 import io.berth.queues.internal.search.Choice;
+import io.berth.queues.internal.search.PricedUnit;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One pass over the waiting jobs in queue order, right after a division. Each reclaim counts for the jobs after it. */
@@ -164,10 +166,17 @@ final class ReclaimRound {
   Optional<PodInfo> firstToTake(List<PodInfo> winners, List<AskingJob> jobs, Instant horizon) {
     Set<String> started = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
     QueueShare queue = shared.shares.byName().get(shared.queues.job(winners.get(0)).membership().queue());
-    jobs.stream().map(this::giversFor).distinct().forEach(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0)));
-    QueueAmounts size = shared.queues.demandOf(winners);
+    if (queue == null || jobs.isEmpty()) {
+      return Optional.empty();
+    }
+    List<PricedUnit> asVictim = jobs.stream().map(this::giversFor).distinct()
+        .map(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0))).toList();
+    // The winners go together, unless they join a running gang, which may give up some of them.
+    boolean isWholeJob = Stream.ofNullable(handle.podGroups().of(winners.get(0))).flatMap(gang -> gang.placed().stream())
+        .allMatch(member -> started.contains(member.uid()));
+    QueueAmounts size = isWholeJob ? asVictim.getFirst().coreIn(queue.name()) : QueueAmounts.ZERO;
     for (AskingJob job : jobs) {
-      if (queue == null || steps.isSpent()) {
+      if (steps.isSpent()) {
         break;
       }
       ReclaimAttempt attempt = newAttempt(job).lookingAheadTo(horizon);

@@ -134,8 +134,11 @@ public final class Inventory {
     return LostWork.jobOf(pod, groups, running, queues);
   }
 
-  /** Prices the units of a job. A job that only a trial has started must be added by this call, since no plugin knows its group. */
-  public void addJob(VictimGroup group) {
+  /**
+   * Prices the units of a job, and returns that of the whole job. A job that only a trial has started must be added by this call, since no
+   * plugin knows its group.
+   */
+  public PricedUnit addJob(VictimGroup group) {
     Map<String, RunningPod> members = new HashMap<>();
     List<PricedUnit> units = new ArrayList<>();
     for (PodInfo member : group.members()) {
@@ -146,6 +149,7 @@ public final class Inventory {
     }
     VictimUnit.allOf(handle, group).forEach(unit -> units.add(price(unit, members)));
     steps.spend((long) StepBudget.TO_PRICE_A_POD * members.size());
+    return units.getFirst();
   }
 
   private PricedUnit price(VictimUnit unit, Map<String, RunningPod> members) {
