@@ -121,8 +121,9 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Returns the answer for a liveness probe: why the scheduler is not {@linkplain #healthy healthy}, or that one task has occupied its thread
-   * for ten seconds. The latter ends if the task does. Any thread.
+   * Returns the answer for a liveness probe: why the scheduler is not {@linkplain #healthy healthy}, or that its thread is stuck.
+   * It is when one task has been blocked or in a user's plugin for ten seconds, or has run for five minutes. That ends if the task does.
+   * Any thread.
    */
   public Optional<String> problem() {
     return engine.problem();

@@ -39,7 +39,7 @@ public final class BlockedThreadWatchdog {
   private static final Duration WARM_UP = Duration.ofMinutes(1);
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
   private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
-  /** A task that advances counts as stuck only after this time, in case it runs trials in an endless loop. */
+  /** A task that advances counts as stuck only after this time, in case it is in an endless loop. */
   private static final Duration LONGEST_TASK = Duration.ofMinutes(5);
   private static final String ADVICE = " Read from a lister, or move the slow call into handle.blocking(...) in Permit or PreBind";
 
@@ -94,8 +94,9 @@ public final class BlockedThreadWatchdog {
   }
 
   /**
-   * Returns the message for a liveness probe while one task has not advanced for ten seconds. A search that is only slow, as in a throttled
-   * process, is no reason for a restart, after which it would run again. Any thread.
+   * Returns the message for a liveness probe while one task has not advanced for ten seconds. A task advances while it runs trials, or
+   * computes outside of users' plugins. One that is only slow, as on a large cluster or in a throttled process, is no reason for a restart,
+   * after which it would run again. Any thread.
    */
   public Optional<String> stuck() {
     Thread busy = thread.busyThread();
@@ -128,13 +129,20 @@ public final class BlockedThreadWatchdog {
       advancedAfter = Duration.ZERO;
     } else if (busy != null) {
       boolean advances = lastProgress != earlierProgress;
-      advancedAfter = advances ? thread.busyFor() : advancedAfter;
       List<StackTraceElement> stack = List.of(busy.getStackTrace());
+      boolean waits = busy.getState() != Thread.State.RUNNABLE || waitsForNetwork(stack);
+      if (advances || !(waits || isInCustomPlugin(stack))) {
+        advancedAfter = thread.busyFor();
+      }
       if (thread.tasksStarted() == current && !loadsClasses(stack)) {
-        inspect(stack, busy.getState() != Thread.State.RUNNABLE || waitsForNetwork(stack), advances);
+        inspect(stack, waits, advances);
       }
     }
     start();
+  }
+
+  private boolean isInCustomPlugin(List<StackTraceElement> stack) {
+    return stack.stream().anyMatch(frame -> !customPlugins.pluginOf(frame).isEmpty());
   }
 
   private static boolean loadsClasses(List<StackTraceElement> stack) {

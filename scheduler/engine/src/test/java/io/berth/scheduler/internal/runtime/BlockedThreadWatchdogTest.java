@@ -10,6 +10,7 @@ import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -115,19 +116,51 @@ class BlockedThreadWatchdogTest {
     watchdog.start();
     thread.execute(() -> {
       for (int second = 1; second <= advancingSeconds; second++) {
-        time.advance(ofMillis(500));
+        plugin.callService(ofMillis(500));
         trialSteps = second;
-        time.advance(ofMillis(500));
+        plugin.callService(ofMillis(500));
       }
-      time.advance(ofSeconds(silentSeconds));
+      plugin.callService(ofSeconds(silentSeconds));
       answers.add(watchdog.stuck().isPresent());
     });
     thread.execute(() -> {
-      time.advance(ofSeconds(10));
+      plugin.callService(ofSeconds(10));
       answers.add(watchdog.stuck().isPresent());
     });
 
     assertThat(answers).as("this task, and the next one, which never advances").containsExactly(isStuck, true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, false", "299, false", "300, true"})
+  void aTaskThatComputesOutsideOfUsersPluginsIsNotStuckForFiveMinutes(int seconds, boolean isStuck) {
+    List<Boolean> answers = new ArrayList<>();
+    thread.measureBy(time);
+    watchdog.start();
+    thread.execute(() -> {
+      time.advance(ofSeconds(seconds));
+      answers.add(watchdog.stuck().isPresent());
+    });
+
+    assertThat(answers).containsExactly(isStuck);
+  }
+
+  @Test
+  void aTaskThatWaitsOutsideOfPluginsIsStuckAfterTenSeconds() throws InterruptedException {
+    var answer = new Semaphore(0);
+    var caller = new Thread(() -> thread.execute(answer::acquireUninterruptibly));
+    thread.measureBy(time);
+    watchdog.start();
+    caller.start();
+    while (!answer.hasQueuedThreads() || caller.getState() != Thread.State.WAITING) {
+      Thread.onSpinWait();
+    }
+    time.advance(ofSeconds(10));
+    Optional<String> problem = watchdog.stuck();
+    answer.release();
+    caller.join();
+
+    assertThat(problem).contains("the scheduler's thread has not answered for 10 s");
   }
 
   @Test
