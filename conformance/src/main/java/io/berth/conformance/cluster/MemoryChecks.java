@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** The command behind {@code conformance/memory}: the memory of {@code berth run} and of kube-scheduler on a {@link PlayedCluster}. */
 public final class MemoryChecks {
   private static final int PENDING = 1000;
+  private static final int RETRIED_AT_A_TIME = 100;
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
   private MemoryChecks() {}
@@ -50,10 +51,10 @@ public final class MemoryChecks {
     return berth.runAlone("berth.log", "--config", config.toString());
   }
 
-  /** A job that its queue blocks before any cycle counts as gated. */
+  /** A job that its queue blocks before any cycle counts as gated. On a slow machine, some periodic retries are always under way. */
   private static void awaitFirstAttempts(BerthProcess berth, int waiting) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (waiting > 0 && pendingIn("unschedulable", berth) + pendingIn("gated", berth) < waiting) {
+    while (waiting > 0 && pendingIn("unschedulable", berth) + pendingIn("gated", berth) < waiting - RETRIED_AT_A_TIME) {
       Checks.expect(System.nanoTime() < deadline, "not all waiting jobs were tried");
       TimeUnit.SECONDS.sleep(2);
     }

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * next; in <em>backoff</em>, until its time is up or until nobody else waits; in the <em>unschedulable</em> pool, until an event
  * helps, a gate opens, or it has been there for too long; or <em>in flight</em>, from {@link #pop()} until {@link #done} or
  * {@link #addUnschedulableIfNotPresent}. What happens while a pod is in flight is remembered for it.
- * On request, an event in a long queue wakes only the first of equal pods; see {@link EquivalenceClasses}.
+ * On request, an event in a long queue wakes only the first of equal pods; see {@link EquivalenceClasses}. Such a queue also limits its
+ * periodic retries by a {@link RetryAllowance}.
  *
  * <p>A bound pod with a deferred resize takes the same way, unseen by the observer and by the gauges of pending pods.
  *
@@ -56,6 +57,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   private final QueueContents view;
   private final WakeUp backoffEnds;
   private final WakeUp stayEnds;
+  private final RetryAllowance allowance = new RetryAllowance();
   private @Nullable PodAges ages;
   private @Nullable AwaitedEvents awaited;
   /** True if the attempt of the last popped pod is {@linkplain QueuedPod#extraAttempt extra}; those of its siblings then are too. */
@@ -223,6 +225,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.setPlace(QueuePlace.IN_FLIGHT);
     pod.nextResize = null;
     pod.startAttempt();
+    allowance.attemptBegins();
     places.inFlight.begin(pod);
     places.classes.popped(pod);
     places.offers.attemptBegins(pod);
@@ -560,7 +563,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   private void flushUnschedulableLeftover() {
     Instant now = timers.now();
-    List<QueuedPod> overdue = places.pool.overdue(now);
+    List<QueuedPod> overdue = places.pool.overdue(now, allowedRetries());
+    allowance.spend(overdue.size());
     for (QueuedPod pod : overdue) {
       if (places.pool.contains(pod)) {
         places.pool.remove(pod);
@@ -574,15 +578,22 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
+  private int allowedRetries() {
+    return places.classes.areInUse() ? allowance.retries() : Integer.MAX_VALUE;
+  }
+
   /** After each change: timers are set for what is due next, and gauges are told. */
   private void settle() {
     if (!closed) {
       places.classes.wakeSuccessors();
     }
     places.putMinimumsBeforeElastic();
+    if (places.active.isEmpty()) {
+      allowance.refill();
+    }
     if (!closed) {
       backoffEnds.at(places.backoff.nextEnd());
-      stayEnds.at(places.pool.nextDeadline());
+      stayEnds.at(allowedRetries() > 0 ? places.pool.nextDeadline() : null);
     }
     metrics.sizes(
         view.count(QueuePlace.ACTIVE),

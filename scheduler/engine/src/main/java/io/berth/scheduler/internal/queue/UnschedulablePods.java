@@ -98,10 +98,11 @@ final class UnschedulablePods {
     return head == null ? null : head.flushAt;
   }
 
-  /** The pods that have been here for too long, in the order of their deadlines. They stay here. */
-  List<QueuedPod> overdue(Instant now) {
+  /** At most so many pods that have been here for too long, in the order of their deadlines. They stay here. */
+  List<QueuedPod> overdue(Instant now, int most) {
     List<QueuedPod> overdue = new ArrayList<>();
-    for (QueuedPod head = byDeadline.peek(); head != null && !head.flushAt.isAfter(now); head = byDeadline.peek()) {
+    for (QueuedPod head = byDeadline.peek(); head != null && !head.flushAt.isAfter(now) && overdue.size() < most;
+        head = byDeadline.peek()) {
       byDeadline.remove(head);
       overdue.add(head);
     }
