@@ -58,6 +58,7 @@ import io.berth.services.internal.base.LeftoverClaims;
 import io.berth.services.internal.base.PlacedPodExplanation;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.ports.EarlyNomination;
 import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
@@ -419,6 +420,10 @@ public final class DynamicResources
     Status status = found.isError() ? found : reserve.reserve(claims, pod, nodeName);
     if (status.isSuccess()) {
       preemption.reserved(pod, claims.demand());
+      NodeAllocation onNode = claims.isEmpty() ? null : claims.onNode(nodeName);
+      if (onNode != null && onNode.special() != null) {
+        EarlyNomination.request(state, nodeName); // the next leader deletes the claim for extended resources of a pod that is not bound
+      }
     }
     return status;
   }

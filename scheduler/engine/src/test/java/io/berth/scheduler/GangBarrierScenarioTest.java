@@ -15,6 +15,7 @@ import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +53,25 @@ class GangBarrierScenarioTest {
 
     assertThat(cluster.settle().nodesOf("g")).hasSize(4);
     assertThat(cluster.conditionsOf("g")).containsExactly("PodGroupInitiallyScheduled=True");
+  }
+
+  @Test
+  void membersThatWaitAtTheBarrierAreNominatedLikeTheSlowOne() {
+    GangCluster cluster = waitingForOneOf(3);
+
+    assertThat(List.of("g-0", "g-1", "g-2")).map(name -> cluster.harness.cluster.pod(name).getStatus().getNominatedNodeName())
+        .doesNotContainNull().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aGangWithQuickPreBindsIsBoundWithoutNominations() {
+    slowPreBind.complete(Status.SUCCESS);
+    Plugin quick = preBind("Quick", PreFlightDecision.runInParallel(), this::answerPreBind);
+
+    GangCluster cluster = new GangCluster(quick).nodesWithCpus(1, 1, 1, 1).add(gang("g", 3)).add(members("g", 3));
+
+    assertThat(cluster.nodesOf("g")).hasSize(3);
+    assertThat(cluster.harness.cluster.patches()).allMatch(patch -> patch.nominatedNodeName() == null);
   }
 
   @Test

@@ -36,6 +36,7 @@ public final class FakeCluster implements Cluster {
   private @Nullable CompletableFuture<WriteOutcome<Pod>> heldBinding;
   private BiFunction<String, String, CompletionStage<WriteOutcome<Pod>>> binder =
       (name, nodeName) -> CompletableFuture.completedFuture(bindNow(name, nodeName));
+  private CompletableFuture<Boolean> patchesAnswered = CompletableFuture.completedFuture(true);
   private boolean syncs = true;
   private int version;
 
@@ -43,6 +44,13 @@ public final class FakeCluster implements Cluster {
   public CompletableFuture<WriteOutcome<Pod>> holdNextBinding() {
     heldBinding = new CompletableFuture<>();
     return heldBinding;
+  }
+
+  /** From now on status patches are applied at once, but answered only when the returned task has run. */
+  public Runnable holdAnswersToPatches() {
+    var answered = new CompletableFuture<Boolean>();
+    patchesAnswered = answered;
+    return () -> answered.complete(true);
   }
 
   /** Watches that are opened from now on do not say that they are synced. */
@@ -194,7 +202,7 @@ public final class FakeCluster implements Cluster {
     }
     Pod pod = changed.build();
     put(pod);
-    return CompletableFuture.completedFuture(new WriteOutcome.Done<>(pod));
+    return patchesAnswered.thenApply(_ -> new WriteOutcome.Done<>(pod));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.berth.scheduler.internal.runtime.BindingCall;
 import io.berth.scheduler.internal.runtime.GoDuration;
 import io.berth.scheduler.internal.runtime.PreBindOutcome;
 import io.berth.scheduler.internal.runtime.PreBindPods;
+import io.berth.services.internal.ports.EarlyNomination;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -42,6 +43,7 @@ final class BindingCycle implements BindingCall.Progress {
   private final Attempt attempt;
   private final PodInfo pod;
   private final @Nullable BindBarrier barrier;
+  private final LateNomination lateNomination;
   private PreBindPods.@Nullable Entry preBinding;
   private Runnable abandonPreBind = () -> {};
   private boolean atBarrier;
@@ -55,6 +57,7 @@ final class BindingCycle implements BindingCall.Progress {
     this.context = cycles.context;
     this.attempt = attempt;
     this.pod = assumed;
+    this.lateNomination = new LateNomination(cycles, assumed);
   }
 
   String uid() {
@@ -76,16 +79,25 @@ final class BindingCycle implements BindingCall.Progress {
       fail(CycleFailure.error(status));
       return;
     }
-    if (status.isSuccess() || !waits.isEmpty()) {
-      // Whoever scales the cluster learns early where the pod will be, since binding may take long.
+    // Whoever scales the cluster learns early where the pod will be, since binding may take long.
+    boolean nominatesNow = !waits.isEmpty() || (status.isSuccess() && nextLeaderNeedsNomination());
+    if (nominatesNow) {
       cycles.statuses.nominated(pod, pod.nodeName());
     }
     if (waits.isEmpty()) {
       permitted(preFlight);
+      if (status.isSuccess() && !nominatesNow) {
+        lateNomination.start();
+      }
     } else {
       hold(PodWait.Stage.PERMIT, waits.keySet(), plugin -> "waiting up to " + GoDuration.format(waits.get(plugin)) + " for approval");
       attempt.profile().waitOnPermit(pod, waits, this::pluginDone, decision -> decided(decision, preFlight));
     }
+  }
+
+  /** An earlier nomination may name another node, where the next leader would keep room for the pod. */
+  private boolean nextLeaderNeedsNomination() {
+    return cycles.statuses.isNominated(pod) || EarlyNomination.isRequested(attempt.state(), pod.nodeName());
   }
 
   private void hold(PodWait.Stage stage, Collection<String> plugins, UnaryOperator<String> reason) {
@@ -222,6 +234,7 @@ final class BindingCycle implements BindingCall.Progress {
   /** A condition of an earlier attempt that is still on its way must not arrive after the binding, which sets it too. */
   private void bind() {
     binding = true;
+    lateNomination.stop();
     context.holds().release(pod.uid());
     cycles.statuses.whenWritten(pod, this::bindNow);
   }
@@ -323,6 +336,7 @@ final class BindingCycle implements BindingCall.Progress {
 
   private void end() {
     ended = true;
+    lateNomination.stop();
     context.holds().release(pod.uid());
     if (preBinding != null) {
       context.preBindPods().remove(pod.uid());

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A patch without a nomination is a <em>report</em>. Only a few reports are under way at once, so that bindings and evictions do not
  * queue behind them in the client. The others wait here, where a pod's later patch replaces its report, and its binding drops it.
+ *
+ * <p>A {@link LateNomination} waits like a report. In a burst, PreBind is slow only because its writes queue in the client, and a further
+ * write for each pod would make it slower still.
  */
 final class PodPatches {
   private static final Logger LOG = LoggerFactory.getLogger(PodPatches.class);
@@ -37,10 +40,13 @@ final class PodPatches {
   private final SchedulingThread thread;
   private final Map<String, Written> last = new HashMap<>();
   private final Function<String, @Nullable PodInfo> podByKey;
-  /** By UID, the longest waiting first. */
-  private final Map<String, Report> unsent = new LinkedHashMap<>();
+  /** The longest waiting first. */
+  private final Map<Subject, Report> unsent = new LinkedHashMap<>();
   private int openReports;
   private boolean sendingReports;
+
+  /** The field that a report writes: a pod's nomination or its condition. */
+  private record Subject(String uid, boolean isNomination) {}
 
   private record Report(PodInfo pod, PodStatusPatch patch, Runnable onFailure) {}
 
@@ -71,7 +77,7 @@ final class PodPatches {
   /** Writes the patch, and runs {@code onFailure} if it fails although the pod exists. */
   void write(PodInfo pod, PodStatusPatch patch, Runnable onFailure) {
     if (patch.nominatedNodeName() == null) {
-      unsent.put(pod.uid(), new Report(pod, patch, onFailure));
+      unsent.put(new Subject(pod.uid(), false), new Report(pod, patch, onFailure));
       sendReports();
       return;
     }
@@ -83,7 +89,18 @@ final class PodPatches {
 
   /** Drops the pod's report, unless it has been sent. */
   void dropReport(String uid) {
-    unsent.remove(uid);
+    unsent.remove(new Subject(uid, false));
+  }
+
+  /** Writes a nomination in its turn among the reports. */
+  void reportNomination(PodInfo pod, String nodeName) {
+    unsent.put(new Subject(pod.uid(), true), new Report(pod, new PodStatusPatch(List.of(), nodeName), () -> {}));
+    sendReports();
+  }
+
+  /** Drops the nomination of {@link #reportNomination}, unless it has been sent. */
+  void dropNominationReport(String uid) {
+    unsent.remove(new Subject(uid, true));
   }
 
   /** Drops all unsent reports. The next leader writes what the pods lack. */

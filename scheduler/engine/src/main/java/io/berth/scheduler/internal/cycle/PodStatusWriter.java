@@ -103,6 +103,22 @@ final class PodStatusWriter {
     }
   }
 
+  /** Returns whether the pod has a nomination in the cluster, or one is on its way there. */
+  boolean isNominated(PodInfo pod) {
+    return !patches.nomination(pod).isEmpty();
+  }
+
+  /** Writes a {@link LateNomination} in its turn among the reports. */
+  void nominatedLate(PodInfo pod, String nodeName) {
+    if (!patches.nomination(pod).equals(nodeName)) {
+      patches.reportNomination(pod, nodeName);
+    }
+  }
+
+  void dropLateNomination(String uid) {
+    patches.dropNominationReport(uid);
+  }
+
   /** Runs the task when all that was written of the pod has its outcome; at once if nothing is open. */
   void whenWritten(PodInfo pod, Runnable task) {
     patches.whenWritten(pod.uid(), task);
