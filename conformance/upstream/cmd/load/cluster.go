@@ -4,96 +4,99 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/workqueue"
 )
 
 const (
-	podsPerNode = 110
-	creators    = 16
-	patience    = time.Minute
+	creators = 16
+	patience = 2 * time.Minute
 )
 
 var ctx = context.Background()
 
 // cluster is a control plane with one scheduler.
 type cluster struct {
-	name, dir string
-	client    *kubernetes.Clientset
-	nodes     int
+	name, dir, command string
+	client             *kubernetes.Clientset
+	scheduler          *process
+	nodes              int
 }
 
-// result has the figures of one run. Processor time and requests are per pod.
+// result has the figures of one run.
 type result struct {
-	podsPerSecond float64
-	cpu           cpuMillis
-	requests      map[string]float64
-	memory        residentMiB
+	podsPerSecond      float64
+	toLastBinding, cpu cpuMillis          // per pod; the second counts until all is idle
+	requests           map[string]float64 // per pod
+	memory             residentMiB
+	// The scheduler's processor time since its start: at its first binding, and after this run.
+	startSeconds, lifetimeSeconds float64
 }
 
-func connect(name, dir string) *cluster {
+func connect(dir, command string) *cluster {
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "kubeconfig"))
 	must(err)
 	config.QPS, config.ContentType = -1, runtime.ContentTypeProtobuf
-	return &cluster{name: name, dir: dir, client: kubernetes.NewForConfigOrDie(config)}
+	config.WarningHandlerWithContext = rest.NoWarnings{}
+	return &cluster{name: filepath.Base(dir), dir: dir, command: command, client: kubernetes.NewForConfigOrDie(config)}
 }
 
-// grow adds ready nodes up to the size. The admission plugin TaintNodesByCondition must be off.
-func (c *cluster) grow(size int) {
-	room := v1.ResourceList{
-		"cpu": resource.MustParse("32"), "memory": resource.MustParse("256Gi"), "pods": *resource.NewQuantity(podsPerNode, resource.DecimalSI),
-	}
-	workqueue.ParallelizeUntil(ctx, creators, size-c.nodes, func(i int) {
-		name := fmt.Sprintf("node-%d", c.nodes+i)
-		labels := map[string]string{v1.LabelHostname: name, v1.LabelTopologyZone: fmt.Sprintf("zone-%d", (c.nodes+i)%10)}
-		ready := []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}
-		_, err := c.client.CoreV1().Nodes().Create(ctx, &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels},
-			Status:     v1.NodeStatus{Capacity: room, Allocatable: room, Conditions: ready},
-		}, metav1.CreateOptions{})
-		if !apierrors.IsAlreadyExists(err) {
-			must(err)
-		}
-	})
+func inParallel(count int, task func(int)) { workqueue.ParallelizeUntil(ctx, creators, count, task) }
+
+// prepare adds nodes up to the size, and whatever else the mode needs.
+func (c *cluster) prepare(m mode, size int, crds string) {
+	inParallel(size-c.nodes, func(i int) { c.createNode(m, c.nodes+i) })
 	c.nodes = size
-	c.awaitIdle()
+	if m.claims {
+		c.installDriver()
+	}
+	if m.gangs {
+		c.installQueues(crds)
+	}
+	if !m.cold {
+		c.useScheduler(m)
+		c.awaitIdle()
+	}
 }
 
 // run creates pods in a new namespace. The clock stops at the last binding; processor time and requests count until all is idle.
-func (c *cluster) run(pods int) result {
-	namespace, err := c.client.CoreV1().Namespaces().Create(ctx,
-		&v1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "load-"}}, metav1.CreateOptions{})
-	must(err)
+func (c *cluster) run(m mode) result {
+	if m.cold {
+		c.deletePods()
+		c.useScheduler(m)
+		defer c.stopScheduler()
+	}
+	namespace := c.createNamespace()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
-	bindings := c.watchBindings(watching, namespace.Name, pods)
+	bindings := c.watchBindings(watching, namespace, m.pods)
+	createPods := func() { inParallel(m.pods, func(i int) { c.createPod(m, namespace, i) }) }
+	release := createPods
+	if m.waiting {
+		inParallel(m.pods, func(i int) { c.createNamedObjects(m, namespace, i) })
+		c.awaitIdle()
+		c.signal(syscall.SIGSTOP)
+		createPods()
+		c.awaitIdle()
+		release = func() { c.signal(syscall.SIGCONT) }
+	}
 	requestsBefore := c.requests()
 	before := c.cpu()
 	start := time.Now()
-	workqueue.ParallelizeUntil(ctx, creators, pods, func(i int) {
-		_, err := c.client.CoreV1().Pods(namespace.Name).Create(ctx, pod(i), metav1.CreateOptions{})
-		must(err)
-	})
-	var last time.Time
-	for bound := range pods {
-		select {
-		case last = <-bindings:
-		case <-time.After(patience):
-			must(fmt.Errorf("%s bound %d of %d pods, and none for %v; see scheduler.log in %s", c.name, bound, pods, patience, c.dir))
-		}
-	}
+	release()
+	last := c.awaitBindings(bindings, m.pods)
+	atLastBinding := c.cpu()
 	after := c.awaitIdle()
-	n := float64(pods)
+	n := float64(m.pods)
 	requests := c.requests()
 	for request := range requests {
 		requests[request] = (requests[request] - requestsBefore[request]) / n
@@ -101,8 +104,12 @@ func (c *cluster) run(pods int) result {
 	for _, own := range []string{"POST pods", "LIST podtemplates"} {
 		delete(requests, own)
 	}
-	cpu := cpuMillis{(after.scheduler - before.scheduler) / n, (after.apiServer - before.apiServer) / n, (after.etcd - before.etcd) / n}
-	return result{n / last.Sub(start).Seconds(), cpu, requests, c.resident()}
+	return result{
+		podsPerSecond: n / last.Sub(start).Seconds(),
+		toLastBinding: atLastBinding.perPodSince(before, n), cpu: after.perPodSince(before, n),
+		requests: requests, memory: c.resident(),
+		startSeconds: c.scheduler.startMillis / 1000, lifetimeSeconds: after.scheduler / 1000,
+	}
 }
 
 // watchBindings returns a channel with the time at which each binding is seen.
@@ -119,12 +126,22 @@ func (c *cluster) watchBindings(watching context.Context, namespace string, pods
 	return bindings
 }
 
-func pod(i int) *v1.Pod {
-	requests := v1.ResourceList{"cpu": resource.MustParse("100m"), "memory": resource.MustParse("128Mi")}
-	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("pod-%d", i), Labels: map[string]string{"app": "load"}},
-		Spec: v1.PodSpec{
-			Containers: []v1.Container{{Name: "c", Image: "registry.example/pause", Resources: v1.ResourceRequirements{Requests: requests}}},
-		},
+// awaitBindings returns the time of the last one.
+func (c *cluster) awaitBindings(bindings <-chan time.Time, pods int) (last time.Time) {
+	for bound := range pods {
+		select {
+		case last = <-bindings:
+		case <-time.After(patience):
+			must(fmt.Errorf("%s bound %d of %d pods, and none for %v; see scheduler.log in %s", c.name, bound, pods, patience, c.dir))
+		}
+	}
+	return last
+}
+
+func (c *cluster) await(failure string, condition func() bool) {
+	for start := time.Now(); !condition(); time.Sleep(100 * time.Millisecond) {
+		if time.Since(start) > patience {
+			must(fmt.Errorf("%s; see the logs in %s", failure, c.dir))
+		}
 	}
 }

@@ -28,6 +28,12 @@ type cpuMillis struct{ scheduler, apiServer, etcd float64 }
 
 func (t cpuMillis) total() float64 { return t.scheduler + t.apiServer + t.etcd }
 
+func (t cpuMillis) controlPlane() float64 { return t.apiServer + t.etcd }
+
+func (t cpuMillis) perPodSince(before cpuMillis, pods float64) cpuMillis {
+	return cpuMillis{(t.scheduler - before.scheduler) / pods, (t.apiServer - before.apiServer) / pods, (t.etcd - before.etcd) / pods}
+}
+
 func (c *cluster) cpu() cpuMillis {
 	return cpuMillis{c.cpuOf("scheduler"), c.cpuOf("apiserver"), c.cpuOf("etcd")}
 }
@@ -42,16 +48,17 @@ func (c *cluster) procFile(process, name string) string {
 	return read(filepath.Join("/proc", pid, name))
 }
 
+// cpuOf includes the children that have ended, such as those of a launcher.
 func (c *cluster) cpuOf(process string) float64 {
 	stat := c.procFile(process, "stat")
 	afterName := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
-	return (number(afterName[11]) + number(afterName[12])) * tickMillis
+	return (number(afterName[11]) + number(afterName[12]) + number(afterName[13]) + number(afterName[14])) * tickMillis
 }
 
 // awaitIdle waits until nothing is written and the three processes use at most a tenth of a processor, and returns their times.
 func (c *cluster) awaitIdle() cpuMillis {
 	const windowMillis = 300
-	for start := time.Now(); time.Since(start) < 5*patience; {
+	for start := time.Now(); time.Since(start) < 2*patience; {
 		revision, before := c.revision(), c.cpu()
 		time.Sleep(windowMillis * time.Millisecond)
 		if now := c.cpu(); now.total()-before.total() <= windowMillis/10 && c.revision() == revision {
