@@ -8,6 +8,8 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Java's options for the tests, which end before its optimising compiler pays off. JaCoCo adds its agent to this property. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</argLine>
   </properties>
   <dependencyManagement>
     <dependencies>
