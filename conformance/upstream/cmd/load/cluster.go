@@ -19,7 +19,7 @@ import (
 
 const (
 	creators = 16
-	patience = 2 * time.Minute
+	patience = 5 * time.Minute
 )
 
 var ctx = context.Background()

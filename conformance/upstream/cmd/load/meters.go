@@ -58,7 +58,7 @@ func (c *cluster) cpuOf(process string) float64 {
 // awaitIdle waits until nothing is written and the three processes use at most a tenth of a processor, and returns their times.
 func (c *cluster) awaitIdle() cpuMillis {
 	const windowMillis = 300
-	for start := time.Now(); time.Since(start) < 2*patience; {
+	for start := time.Now(); time.Since(start) < patience; {
 		revision, before := c.revision(), c.cpu()
 		time.Sleep(windowMillis * time.Millisecond)
 		if now := c.cpu(); now.total()-before.total() <= windowMillis/10 && c.revision() == revision {
