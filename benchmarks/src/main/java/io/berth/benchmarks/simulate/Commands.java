@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,9 +82,20 @@ record Commands(GeneratedCluster cluster, Inputs inputs, String gpuCluster) {
 
   /** The API server runs in this process, so its work is measured too. */
   Work dump() throws IOException {
+    return dump(cluster.running(), out -> out.contains("app-0-0"));
+  }
+
+  /** Each object has a password of its own in an annotation. */
+  Work dumpPasswords() throws IOException {
+    List<HasMetadata> objects = cluster.running();
+    objects.forEach(object -> object.getMetadata().setAnnotations(Map.of("login", "password-" + object.getMetadata().getName())));
+    return dump(objects, out -> out.contains("<omitted " + cluster.pods() + ">") && !out.contains("password-"));
+  }
+
+  private Work dump(List<HasMetadata> objects, Predicate<String> isExpected) throws IOException {
     TestApiServer server = TestApiServer.start();
-    server.cluster().createAll(cluster.running());
-    Work dump = command("app-0-0", List.of("dump"), "--kubeconfig", server.writeKubeconfig(Path.of(file("kubeconfig"))).toString());
+    server.cluster().createAll(objects);
+    Work dump = command(isExpected, List.of("dump"), "--kubeconfig", server.writeKubeconfig(Path.of(file("kubeconfig"))).toString());
     return new Work() {
       @Override
       public void run() throws IOException, InterruptedException {
@@ -115,14 +127,19 @@ record Commands(GeneratedCluster cluster, Inputs inputs, String gpuCluster) {
   }
 
   private static Work command(String answer, List<String> start, String... options) {
+    return command(out -> out.contains(answer), start, options);
+  }
+
+  /** The check gets the standard output, and then the standard error. */
+  static Work command(Predicate<String> isExpected, List<String> start, String... options) {
     String[] arguments = Stream.concat(start.stream(), Stream.of(options)).toArray(String[]::new);
     return () -> {
       var out = new StringWriter();
       var err = new StringWriter();
       var console = new Console(InputStream.nullInputStream(), new PrintWriter(out), new PrintWriter(err), false, System::nanoTime);
       int status = BerthCommand.execute(console, arguments);
-      if (status != 0 || out.getBuffer().indexOf(answer) < 0) {
-        throw new IllegalStateException("berth " + String.join(" ", arguments) + " did not answer \"" + answer + "\":\n" + err
+      if (status != 0 || !isExpected.test(out.toString() + err)) {
+        throw new IllegalStateException("berth " + String.join(" ", arguments) + " did not give the expected answer:\n" + err
             + out.toString().lines().limit(10).collect(Collectors.joining("\n")));
       }
     };

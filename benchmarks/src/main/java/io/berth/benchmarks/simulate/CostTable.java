@@ -58,7 +58,21 @@ public final class CostTable {
       new Row("resize-decision", (berth, library) -> library.resizeDecision()),
       new Row("fit-check", (berth, library) -> library.fitCheck()),
       new Row("what-if", (berth, library) -> library.whatIf()),
-      new Row("scenario", (berth, library) -> library.scenario()));
+      new Row("scenario", (berth, library) -> library.scenario()),
+      new Row("gangs", (berth, library) -> new GpuStories(berth).gangs()),
+      new Row("rejecting-nodes", (berth, library) -> new GpuStories(berth).rejectingNodes()),
+      new Row("start-errors", (berth, library) -> new GpuStories(berth).startErrors()),
+      new Row("counters", (berth, library) -> new GpuStories(berth).counters()),
+      new Row("hanging-victims", (berth, library) -> new GpuStories(berth).hangingVictims()),
+      new Row("segments", (berth, library) -> new GpuStories(berth).segments()),
+      new Row("pools", (berth, library) -> new GpuStories(berth).pools()),
+      new Row("pause", (berth, library) -> new GpuStories(berth).pause()),
+      new Row("line", (berth, library) -> new GpuStories(berth).line()),
+      new Row("daemon-rollout", (berth, library) -> new GpuStories(berth).daemonRollout()),
+      new Row("counted-resource", (berth, library) -> new GpuStories(berth).countedResource()),
+      new Row("own-score", (berth, library) -> new GpuStories(berth).ownScore()),
+      new Row("record-passwords", (berth, library) -> new GpuStories(berth).recordPasswords()),
+      new Row("dump-passwords", (berth, library) -> berth.dumpPasswords()));
 
   private final Inputs inputs;
   private final String gpuCluster;
