@@ -30,6 +30,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.usage.CountedResource;
 import io.berth.queues.scenarios.FairShareSettings;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -248,6 +250,38 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(failedAttempts).isEqualTo(MANY)).run();
   }
 
+  /** A pod needs as many seats as it has CPUs. */
+  private static Scenario withSeats(Scenario scenario, int seats) {
+    return scenario.using("Seats", handle -> {
+      ShortcutCheck.set(handle.room(), true);
+      return CountedResource.inCluster(handle, "Seats", pod -> pod.resources().incoming().get(ResourceName.CPU) / 1000, () -> seats);
+    });
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"DEFAULT", "GANGS_IN_QUEUES"})
+  void ofEqualJobsThatLackACountedResourceOnlyTheSecondFails(Setup setup) {
+    withSeats(cluster(setup, nodes(NODE_CPUS)), setup.gangSize)
+        .when("a job comes", stage -> submit(stage, setup, "a", "q", pod -> pod)).after(SETTLE)
+        .when("many come", stage -> IntStream.range(0, MANY / setup.gangSize).forEach(i -> submit(stage, setup, "w" + i, "q", pod -> pod)))
+        .after(SETTLE).then(bound("w", 0))
+        .then(stage -> failedAttempts = 0).when("one ends", ends("a")).after(SETTLE)
+        .then(bound("w0-", setup.gangSize)).then(bound("w", setup.gangSize))
+        .then(stage -> assertThat(failedAttempts).isLessThan(10))
+        .then(stage -> assertThat(stage.pod("w50-0")).isPendingBecause("Insufficient Seats")).run();
+  }
+
+  @Tag("slow")
+  @Test
+  void aPodThatNeedsLessOfACountedResourceDoesNotWaitForTheFirst() {
+    cluster(Setup.DEFAULT, nodes(10))
+        .using("Seats", handle -> CountedResource.inCluster(handle, "Seats", pod -> pod.name().startsWith("w") ? 2 : 1, () -> 2))
+        .running(pod("a-0").on("n0"), pod("b-0").on("n0"))
+        .arrives(IntStream.range(0, MANY).mapToObj(i -> pod("w" + i)).toArray(PodFixture[]::new)).arrives(pod("small")).after(SETTLE)
+        .when("one ends", ends("a")).after(SETTLE).then(bound("small", 1)).run();
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @EnumSource
@@ -381,6 +415,14 @@ class EqualPodsScenarioTest {
   void podsAreBoundInTheSameOrderAndSecondAsWhenAllAreRetried(Setup setup) {
     List<String> expected = bindingsWhileJobsEnd(setup, scenario -> scenario.using(new Unsigned()));
     assertThat(bindingsWhileJobsEnd(setup, scenario -> scenario)).hasSizeGreaterThan(10).containsExactlyElementsOf(expected);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "GANGS")
+  void withACountedResourcePodsAreBoundAsWhenAllAreRetried(Setup setup) {
+    List<String> expected = bindingsWhileJobsEnd(setup, scenario -> withSeats(scenario, 12).using(new Unsigned()));
+    assertThat(bindingsWhileJobsEnd(setup, scenario -> withSeats(scenario, 12))).hasSizeGreaterThan(10).containsExactlyElementsOf(expected);
   }
 
   private List<String> bindingsWhileJobsEnd(Setup setup, UnaryOperator<Scenario> change) {

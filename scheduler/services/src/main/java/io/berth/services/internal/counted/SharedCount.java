@@ -12,6 +12,8 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.FailureSigner;
+import io.berth.services.internal.base.TwoPartSignature;
 import io.berth.services.internal.room.HeldAmounts;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain HeldAmounts holds of jobs}, because the scheduler counts those only on their own nodes. It notes each pool that has too
  * little. Filter rejects the nodes of such a pool, until a dry run of preemption has removed enough pods.
  */
-abstract sealed class SharedCount extends Count implements PreFilterExtensions, NominationExtensions, HeldAmounts.Counter
+abstract sealed class SharedCount extends Count implements PreFilterExtensions, NominationExtensions, HeldAmounts.Counter, FailureSigner
     permits ClusterCount, DomainCount {
   final PoolUse use;
   final StateKey.Immutable<DryRun> dryRunKey;
@@ -164,7 +166,14 @@ abstract sealed class SharedCount extends Count implements PreFilterExtensions, 
 
   @Override
   public final Object filterSignature(CycleState state, PodInfo pod) {
-    return state.read(dryRunKey);
+    // The pod's part is its need, which the signature of its failure has.
+    return new TwoPartSignature("", state.read(dryRunKey));
+  }
+
+  /** An object can come to hold an amount for one of two equal pods, so those are retried one by one. */
+  @Override
+  public final @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    return outlastsPods() ? null : needs.counted(pod);
   }
 
   @Override
