@@ -119,8 +119,10 @@ final class GpuStories {
     return play(inputs.cluster(), steps, answers(size * 7 / 10, size * 3 / 10));
   }
 
+  /** The text would show only the head of each line. */
   Work line() throws IOException {
-    return run("queues", inputs.cluster() + jobs(2 * size), out -> count(out, "  Job default/job-") == size);
+    return run("queues", inputs.cluster() + jobs(2 * size),
+        out -> new JsonMapper().readTree(out).path("lines").valueStream().mapToInt(JsonNode::size).sum() == size, "-o", "json");
   }
 
   /** Jobs wait for the processors that the DaemonSet frees in its rollout. */
