@@ -57,9 +57,7 @@ final class StartingJobs {
     if (due.isEmpty()) {
       return false;
     }
-    // A pod on an unreachable node frees no room, and a lost zone has thousands.
-    List<PodInfo> leaving = queues.planned().leaving().stream().filter(pod -> !queues.lost().isOnUnreachableNode(pod)).toList();
-    List<AskingJob> fitting = queues.questions().nodeViewFor(due.stream().map(AskingJob::head).toList()).without(leaving)
+    List<AskingJob> fitting = queues.questions().nodeViewFor(due.stream().map(AskingJob::head).toList()).without(queues.planned().leaving())
         .chargedTo(steps).trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
     fitting.forEach(this::charge);
     return !fitting.isEmpty();

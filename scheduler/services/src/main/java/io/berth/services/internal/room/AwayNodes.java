@@ -6,7 +6,6 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.objects.internal.DeviceUsers;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.RejectionKind;
@@ -65,11 +64,7 @@ public final class AwayNodes {
     }
     List<PodInfo> unreleased =
         RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
-    // Only by its devices can a pod of another node make this one look unsuitable. A winner under a quota may await a whole lost zone.
-    // A pod that a plan moves must leave its old node first.
-    List<PodInfo> near = departed.stream()
-        .filter(pod -> pod.nodeName().equals(node.name()) || pod.key().equals(placed.key()) || DeviceUsers.hasAnyClaim(pod.pod())).toList();
-    TrialView emptied = ONLY_NODES.without(near).without(List.copyOf(node.pods()));
+    TrialView emptied = ONLY_NODES.without(departed).without(List.copyOf(node.pods()));
     Status status = fitsIn(emptied.assuming(Assumption.EMPTY_CLUSTER).without(unreleased), handle, placed);
     return mayBeTiedElsewhere(handle, placed, status) && suitsAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
   }
