@@ -20,8 +20,8 @@ class TiersTest {
   private static final Set<String> FOLDERS_WITHOUT_CHECKS = Set.of("target", "src", "upstream");
   private static final Set<String> NO_CHECKS = Set.of("fabric8-7/classpath", "cluster --keep");
 
-  /** The first only measures, the second needs a user's files, and the third has yet to be run to its end. */
-  private static final Set<String> BY_HAND = Set.of("cluster --load", "devices", "cluster --large");
+  /** The first only measures, and the second needs a user's files. */
+  private static final Set<String> BY_HAND = Set.of("cluster --load", "devices");
 
   /** The checks that another check runs. */
   private static final Map<String, String> PART_OF = Map.of(
