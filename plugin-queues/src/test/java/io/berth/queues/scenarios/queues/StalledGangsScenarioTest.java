@@ -211,6 +211,21 @@ class StalledGangsScenarioTest {
         .after(ofHours(1)).then(placed("w", nodes)).then(stage -> assertThat(stage.world().removed()).hasSize(2 * gangs)).run();
   }
 
+  @Tag("slow")
+  @Test
+  void moreJobsThanOneReviewCanTryAllStartAfterOneGracePeriod() {
+    int nodes = 70;
+    int gangSize = 10;
+    Scenario cluster = nodesWith(IntStream.range(0, nodes).map(_ -> 8).toArray());
+    for (int i = 0; i < nodes / gangSize; i++) {
+      String name = "g" + i + "-x";
+      cluster = cluster.with(podGroup(name).withMinMember(gangSize)).arrives(gang(name, 0, gangSize)).after(ofSeconds(1))
+          .when("a kubelet reports", reports(name + 0, BACK_OFF));
+    }
+    cluster.after(ofMinutes(29)).arrives(IntStream.range(0, nodes).mapToObj(i -> job("b", "w" + i, 8)).toArray(PodFixture[]::new))
+        .after(ofMinutes(9)).then(placed("w", nodes)).run();
+  }
+
   @Test
   void theReplacementReclaimsItsQuotaOnlyAfterOneMorePeriod() {
     replaced(nodesWith(8, 8)).after(ofMinutes(27)).then(placed("waiter", 1))

@@ -40,6 +40,7 @@ final class RoomClaims {
   private static final int MOST_SPARING_PODS = 4_000;
   /** The stalled jobs of one claim are evicted together. Two trials for each of them would cost the square of a large claimant's size. */
   private static final Duration CONFIRMATION_LASTS = Duration.ofSeconds(5);
+  private static final int NO_START = Integer.MAX_VALUE;
 
   private final UnplacedJobs waiting;
   private final Rotation rotation = new Rotation(Duration.ZERO);
@@ -54,7 +55,11 @@ final class RoomClaims {
    * A waiting job's pods with their nodes, and the stalled jobs that must go for them. There are none if it fits into the room that other
    * claims leave over.
    */
-  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
+  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {
+    boolean isOnAnyOf(Set<String> nodes) {
+      return placed.stream().anyMatch(pod -> nodes.contains(pod.nodeName()));
+    }
+  }
 
   RoomClaims(UnplacedJobs waiting) {
     this.waiting = waiting;
@@ -77,13 +82,15 @@ final class RoomClaims {
     Set<String> keys = jobs.stream().map(waiting::keyOf).collect(Collectors.toSet());
     List<Claim> outdated = claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim)
         || !claim.needed.stream().allMatch(job -> job.uids().equals(podsById.get(job.id())))).toList();
+    Set<String> dropped = new HashSet<>(claims.keySet());
     drop(outdated);
+    dropped.removeAll(claims.keySet());
 
     // The grace periods of the jobs that were claimed before are running, so they and their claimants come first.
     List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id()))
         .sorted(Comparator.comparing(job -> !before.contains(job.id()))).toList());
-    Set<String> dropped = outdated.stream().map(Claim::key).collect(Collectors.toSet());
-    List<PodInfo> open = unclaimed.isEmpty() ? List.of() : jobs.stream().filter(job -> !claims.containsKey(waiting.keyOf(job))).toList();
+    // Even if all stalled jobs are claimed, the room that they leave over must be given out, or a confirmation would count on it.
+    List<PodInfo> open = stalled.isEmpty() ? List.of() : jobs.stream().filter(job -> !claims.containsKey(waiting.keyOf(job))).toList();
     List<PodInfo> next = Stream.concat(open.stream().filter(job -> dropped.contains(waiting.keyOf(job))),
         rotation.next(open, waiting::keyOf, now).stream()).distinct().toList();
     if (!next.isEmpty()) {
@@ -101,7 +108,7 @@ final class RoomClaims {
     Set<String> helped = cluster.placeEach(jobs, ClockedJob.podsOf(unclaimed)).keySet();
     spent = 0;
     int tried = 0;
-    while (tried < jobs.size() && !unclaimed.isEmpty() && spent < REVIEW_BUDGET) {
+    while (tried < jobs.size() && spent < REVIEW_BUDGET) {
       var search = new Search(jobs.get(tried++), cluster);
       boolean isHelped = helped.contains(waiting.keyOf(search.job));
       spent += isHelped ? 0 : search.size;
@@ -116,12 +123,19 @@ final class RoomClaims {
     return jobs.subList(0, tried);
   }
 
-  private void serve(Collection<Claim> served, LaterCluster cluster) {
+  /** Returns the claims whose jobs do not fit their nodes. */
+  private List<Claim> serve(Collection<Claim> served, LaterCluster cluster) {
     served.forEach(claim -> cluster.remove(ClockedJob.podsOf(claim.needed)));
-    served.stream().filter(this::stillWaits).forEach(claim -> cluster.start(claim.placed));
+    List<Claim> displaced = new ArrayList<>();
+    for (Claim claim : served) {
+      if (stillWaits(claim) && !cluster.start(claim.placed)) {
+        displaced.add(claim);
+      }
+    }
+    return displaced;
   }
 
-  /** Drops the claim on a stalled job, unless its claimant would start with that job's room, and not without it. */
+  /** Drops the claim on a stalled job, unless its claimant would start with that job's room, and fewer jobs without it. */
   void confirm(String id, Instant now) {
     Claim claim = byStalledJob.get(id);
     if (claim == null) {
@@ -136,33 +150,59 @@ final class RoomClaims {
   }
 
   private boolean needs(Claim claim, String id) {
-    return startsBesideOthers(claim, claim.needed)
-        && !startsBesideOthers(claim, claim.needed.stream().filter(job -> !job.id().equals(id)).toList());
+    int stranded = strandedBeside(claim, claim.needed);
+    return stranded != NO_START && stranded < strandedBeside(claim, claim.needed.stream().filter(job -> !job.id().equals(id)).toList());
   }
 
-  /** The stalled jobs go before the other claimants start, since those may count on the room that this one leaves over. */
-  private boolean startsBesideOthers(Claim claim, List<ClockedJob> gone) {
+  /**
+   * Returns how many other claimants find no room once this one has started, or {@link #NO_START}. A job that has its turn can displace
+   * another claimant from the node that is held for it. The stalled jobs go before the other claimants start, since those may count on the
+   * room that this one leaves over.
+   */
+  private int strandedBeside(Claim claim, List<ClockedJob> gone) {
     return waiting.afterDepartures(cluster -> {
       cluster.remove(ClockedJob.podsOf(gone));
-      serve(claims.values().stream().filter(other -> !other.key.equals(claim.key)).toList(), cluster);
-      return cluster.place(claim.job, List.of()).isPresent();
+      List<Claim> displaced = serve(claims.values().stream().filter(other -> !other.key.equals(claim.key)).toList(), cluster);
+      if (!startsAnywhere(claim, cluster)) {
+        return NO_START;
+      }
+      int stranded = 0;
+      for (Claim other : displaced) {
+        stranded += startsAnywhere(other, cluster) ? 0 : 1;
+      }
+      return stranded;
     });
+  }
+
+  private static boolean startsAnywhere(Claim claim, LaterCluster cluster) {
+    Optional<List<PodInfo>> placed = cluster.place(claim.job, List.of());
+    placed.ifPresent(cluster::start);
+    return placed.isPresent();
   }
 
   private boolean stillWaits(Claim claim) {
     return waiting.isWaiting(claim.job) && claim.placed.stream().allMatch(waiting::isWaiting);
   }
 
-  /** The jobs that fit into left-over room may have counted on that of these claims. */
+  /**
+   * The jobs that fit into left-over room may have counted on that of these claims, unless they lie on the nodes of other claims. Those
+   * jobs must keep their places: their room would look free, and the next confirmations would drop further claims.
+   */
   private void drop(List<Claim> outdated) {
     for (Claim claim : outdated) {
       claims.remove(claim.key);
       confirmedAt.remove(claim.key);
       claim.needed.forEach(job -> byStalledJob.remove(job.id()));
     }
-    if (outdated.stream().anyMatch(claim -> !claim.needed.isEmpty())) {
-      claims.values().removeIf(claim -> claim.needed.isEmpty());
+    Set<String> givenUp = nodesNeededBy(outdated);
+    if (!givenUp.isEmpty()) {
+      Set<String> stillClaimed = nodesNeededBy(claims.values());
+      claims.values().removeIf(claim -> claim.needed.isEmpty() && (claim.isOnAnyOf(givenUp) || !claim.isOnAnyOf(stillClaimed)));
     }
+  }
+
+  private static Set<String> nodesNeededBy(Collection<Claim> claims) {
+    return claims.stream().flatMap(claim -> ClockedJob.podsOf(claim.needed).stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
   }
 
   /** The trials of one waiting job, in a cluster in which other claims have been served. */

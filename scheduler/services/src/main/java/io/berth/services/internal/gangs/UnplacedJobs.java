@@ -115,9 +115,9 @@ final class UnplacedJobs {
       StartCheck.vacate(handle, trial, pods);
     }
 
-    /** Puts pending pods on the nodes that they name, for all later questions. */
-    void start(List<PodInfo> pods) {
-      startIn(trial, pods);
+    /** Puts pending pods on the nodes that they name, for all later questions. Returns whether all of them fit there. */
+    boolean start(List<PodInfo> pods) {
+      return startIn(trial, pods);
     }
 
     /** Returns the job's pods with their nodes if it would start without any victim, once these pods are gone too. Changes nothing. */
@@ -135,11 +135,13 @@ final class UnplacedJobs {
     }
   }
 
-  private static void startIn(Trial trial, List<PodInfo> pods) {
+  private static boolean startIn(Trial trial, List<PodInfo> pods) {
+    boolean allFit = true;
     for (PodInfo pod : pods) {
       trial.remove(pod); // it may be on its way to another node by now
-      trial.place(pod.withNodeName(""), pod.nodeName());
+      allFit &= trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess();
     }
+    return allFit;
   }
 
   private Optional<List<PodInfo>> placeIn(PodInfo job, TrialView view, List<PodInfo> started) {
