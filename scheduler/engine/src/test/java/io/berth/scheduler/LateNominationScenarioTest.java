@@ -79,7 +79,7 @@ class LateNominationScenarioTest {
 
   @Test
   void aSlowBindingCausesNoNomination() {
-    harness.cluster.holdNextBinding();
+    var _ = harness.cluster.holdNextBinding();
     givenPods(1);
 
     endWork(Status.SUCCESS);
