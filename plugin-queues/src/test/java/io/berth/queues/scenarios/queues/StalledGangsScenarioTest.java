@@ -54,8 +54,7 @@ class StalledGangsScenarioTest {
   }
 
   private static PodFixture[] gang(String name, int first, int count) {
-    return IntStream.range(first, first + count)
-        .mapToObj(i -> in("a", name + i, 8).annotation(KaiPodGroup.ANNOTATION, name).restartPolicy("Never")).toArray(PodFixture[]::new);
+    return IntStream.range(first, first + count).mapToObj(i -> member("a", name, i, 8)).toArray(PodFixture[]::new);
   }
 
   private static KaiPodGroup podGroup(String name) {
@@ -64,6 +63,10 @@ class StalledGangsScenarioTest {
 
   private static PodFixture job(String queue, String name, int gpus) {
     return in(queue, name, gpus).restartPolicy("Never");
+  }
+
+  private static PodFixture member(String queue, String gang, int index, int gpus) {
+    return job(queue, gang + index, gpus).annotation(KaiPodGroup.ANNOTATION, gang);
   }
 
   private static Consumer<Stage> reports(String name, String reason) {
@@ -224,6 +227,34 @@ class StalledGangsScenarioTest {
     }
     cluster.after(ofMinutes(29)).arrives(IntStream.range(0, nodes).mapToObj(i -> job("b", "w" + i, 8)).toArray(PodFixture[]::new))
         .after(ofMinutes(9)).then(placed("w", nodes)).run();
+  }
+
+  @Test
+  void aJobInLeftOverRoomTakesOverTheGracePeriodWhenTheFirstClaimantIsDeleted() {
+    reporting(nodesWith(8, 8), BACK_OFF).arrives(job("b", "first", 8)).after(ofSeconds(2)).arrives(job("b", "second", 8))
+        .after(ofMinutes(34)).when("the first job is deleted", stage -> stage.delete("first"))
+        .after(ofMinutes(3)).then(placed("second", 1)).run();
+  }
+
+  /** Each waiting gang needs the room of eight stalled ones. The trials that show this use up the budget of a review. */
+  @Tag("slow")
+  @Test
+  void gracePeriodsGoOnWhileMoreJobsHaveLostTheirClaimsThanOneReviewCanTry() {
+    int size = 16;
+    Scenario story = nodesWith(size, size);
+    for (int i = 0; i < size; i++) {
+      String name = "g" + i + "-x";
+      story.with(podGroup(name)).arrives(member("a", name, 0, 1), member("a", name, 1, 1)).after(ofSeconds(1))
+          .when("a kubelet reports", reports(name + 0, BACK_OFF));
+    }
+    story.after(ofMinutes(30));
+    for (String name : List.of("v", "w")) {
+      story.with(KaiPodGroup.of("default", name, "b").withMinMember(size))
+          .arrives(IntStream.range(0, size).mapToObj(i -> member("b", name, i, 1)).toArray(PodFixture[]::new));
+    }
+    story.after(ofMinutes(3)).when("each waiting gang loses a member", stage -> stage.delete("v0").delete("w0"))
+        .arrives(member("b", "v", size, 1), member("b", "w", size, 1))
+        .after(ofMinutes(4)).then(placed("v", size)).then(placed("w", size)).run();
   }
 
   @Test

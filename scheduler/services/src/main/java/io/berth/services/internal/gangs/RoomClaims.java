@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,17 +48,15 @@ final class RoomClaims {
   private final Map<String, Claim> byStalledJob = new HashMap<>();
   /** By the key of the waiting job. */
   private final Map<String, Instant> confirmedAt = new HashMap<>();
+  /** The keys of the waiting jobs that have lost their claims, and have not been tried since. */
+  private final Set<String> dropped = new HashSet<>();
   private int spent;
 
   /**
    * A waiting job's pods with their nodes, and the stalled jobs that must go for them. There are none if it fits into the room that other
-   * claims leave over.
+   * claims leave over, or that is coming free. Such a claim lasts until its pods no longer fit their nodes.
    */
-  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {
-    boolean isOnAnyOf(Set<String> nodes) {
-      return placed.stream().anyMatch(pod -> nodes.contains(pod.nodeName()));
-    }
-  }
+  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
 
   RoomClaims(UnplacedJobs waiting) {
     this.waiting = waiting;
@@ -75,36 +72,43 @@ final class RoomClaims {
     return Optional.ofNullable(byStalledJob.get(id)).map(Claim::job);
   }
 
-  /** Drops the claims whose jobs have changed, and tries the next waiting jobs. */
-  void review(List<ClockedJob> stalled, List<PodInfo> jobs, Instant now) {
-    Set<String> before = claimed();
-    Map<String, List<String>> podsById = stalled.stream().collect(Collectors.toMap(ClockedJob::id, ClockedJob::uids));
-    Set<String> keys = jobs.stream().map(waiting::keyOf).collect(Collectors.toSet());
-    List<Claim> outdated = claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim)
-        || !claim.needed.stream().allMatch(job -> job.uids().equals(podsById.get(job.id())))).toList();
-    Set<String> dropped = new HashSet<>(claims.keySet());
-    drop(outdated);
-    dropped.removeAll(claims.keySet());
+  /** Returns whether each job that has lost its claim has been tried again. Until then, a stalled job may only seem unclaimed. */
+  boolean isSettled() {
+    return dropped.isEmpty();
+  }
 
-    // The grace periods of the jobs that were claimed before are running, so they and their claimants come first.
-    List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id()))
-        .sorted(Comparator.comparing(job -> !before.contains(job.id()))).toList());
-    // Even if all stalled jobs are claimed, the room that they leave over must be given out, or a confirmation would count on it.
-    List<PodInfo> open = stalled.isEmpty() ? List.of() : jobs.stream().filter(job -> !claims.containsKey(waiting.keyOf(job))).toList();
-    List<PodInfo> next = Stream.concat(open.stream().filter(job -> dropped.contains(waiting.keyOf(job))),
-        rotation.next(open, waiting::keyOf, now).stream()).distinct().toList();
-    if (!next.isEmpty()) {
-      waiting.afterDepartures(cluster -> claimFor(waiting.firstWithin(REVIEW_BUDGET, next), unclaimed, cluster))
-          .forEach(job -> rotation.tried(waiting.keyOf(job), now));
+  /** Drops the claims whose jobs have changed, and tries the next waiting jobs. They prefer the first of the stalled jobs. */
+  void review(List<ClockedJob> stalled, List<PodInfo> jobs, Instant now) {
+    Map<String, List<String>> podsById = stalled.stream().collect(Collectors.toMap(ClockedJob::id, ClockedJob::uids));
+    Set<String> keys = stalled.isEmpty() ? Set.of() : jobs.stream().map(waiting::keyOf).collect(Collectors.toSet());
+    claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim)
+        || !claim.needed.stream().allMatch(job -> job.uids().equals(podsById.get(job.id())))).toList().forEach(this::drop);
+    dropped.retainAll(keys);
+    if (keys.isEmpty()) {
+      return;
     }
-    if (byStalledJob.isEmpty()) {
-      claims.clear();
+    List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id())).toList());
+    List<PodInfo> tried = waiting.afterDepartures(cluster -> {
+      serve(claims.values(), cluster).stream().filter(displaced -> displaced.needed.isEmpty()).forEach(this::drop);
+      // Even if all stalled jobs are claimed, the room that they leave over must be given out, or a confirmation would count on it.
+      List<PodInfo> next = nextToTry(jobs, now);
+      return next.isEmpty() ? next : claimFor(next, unclaimed, cluster);
+    });
+    for (PodInfo job : tried) {
+      rotation.tried(waiting.keyOf(job), now);
+      dropped.remove(waiting.keyOf(job));
     }
+  }
+
+  /** The jobs that have lost their claims come first, since grace periods are running for them. */
+  private List<PodInfo> nextToTry(List<PodInfo> jobs, Instant now) {
+    List<PodInfo> open = jobs.stream().filter(job -> !claims.containsKey(waiting.keyOf(job))).toList();
+    return waiting.firstWithin(REVIEW_BUDGET, Stream.concat(open.stream().filter(job -> dropped.contains(waiting.keyOf(job))),
+        rotation.next(open, waiting::keyOf, now).stream()).distinct().toList());
   }
 
   /** Serves the jobs in their order, and returns those that it has tried. A job that all stalled ones cannot help costs only one trial. */
   private List<PodInfo> claimFor(List<PodInfo> jobs, List<ClockedJob> unclaimed, LaterCluster cluster) {
-    serve(claims.values(), cluster);
     Set<String> helped = cluster.placeEach(jobs, ClockedJob.podsOf(unclaimed)).keySet();
     spent = 0;
     int tried = 0;
@@ -143,7 +147,7 @@ final class RoomClaims {
     }
     boolean isRecent = confirmedAt.getOrDefault(claim.key, Instant.MIN).plus(CONFIRMATION_LASTS).isAfter(now);
     if (!stillWaits(claim) || (!isRecent && !needs(claim, id))) {
-      drop(List.of(claim));
+      drop(claim);
     } else if (!isRecent) {
       confirmedAt.put(claim.key, now);
     }
@@ -184,25 +188,11 @@ final class RoomClaims {
     return waiting.isWaiting(claim.job) && claim.placed.stream().allMatch(waiting::isWaiting);
   }
 
-  /**
-   * The jobs that fit into left-over room may have counted on that of these claims, unless they lie on the nodes of other claims. Those
-   * jobs must keep their places: their room would look free, and the next confirmations would drop further claims.
-   */
-  private void drop(List<Claim> outdated) {
-    for (Claim claim : outdated) {
-      claims.remove(claim.key);
-      confirmedAt.remove(claim.key);
-      claim.needed.forEach(job -> byStalledJob.remove(job.id()));
-    }
-    Set<String> givenUp = nodesNeededBy(outdated);
-    if (!givenUp.isEmpty()) {
-      Set<String> stillClaimed = nodesNeededBy(claims.values());
-      claims.values().removeIf(claim -> claim.needed.isEmpty() && (claim.isOnAnyOf(givenUp) || !claim.isOnAnyOf(stillClaimed)));
-    }
-  }
-
-  private static Set<String> nodesNeededBy(Collection<Claim> claims) {
-    return claims.stream().flatMap(claim -> ClockedJob.podsOf(claim.needed).stream()).map(PodInfo::nodeName).collect(Collectors.toSet());
+  private void drop(Claim claim) {
+    claims.remove(claim.key);
+    confirmedAt.remove(claim.key);
+    claim.needed.forEach(job -> byStalledJob.remove(job.id()));
+    dropped.add(claim.key);
   }
 
   /** The trials of one waiting job, in a cluster in which other claims have been served. */

@@ -226,6 +226,7 @@ final class StalledJobs {
     List<PodInfo> others = noticed.isEmpty() && yielding.isEmpty() ? List.of() : waiting.list(pod -> !yielding.contains(pod));
     List<PodInfo> claimants = others.stream().filter(pod -> !lineages.contains(ClockedJob.lineageOf(handle, pod))).toList();
     Map<Boolean, List<ClockedJob>> byEvictable = stalled.values().stream().map(Failing::job)
+        .sorted(Comparator.comparing(job -> claimedSince.getOrDefault(job.id(), Instant.MAX))) // running grace periods come first
         .collect(Collectors.partitioningBy(job -> !evictions.gracePeriodOf(job.placed().getFirst()).isNegative()));
     claims.review(requireNonNull(byEvictable.get(true)), claimants, now);
     idleClaims.review(requireNonNull(byEvictable.get(false)).stream().filter(job -> job.gang() != null).toList(), claimants, now);
@@ -279,12 +280,16 @@ final class StalledJobs {
     return harmless;
   }
 
-  /** A grace period goes on while an operator restarts the gang. Otherwise a gang that restarts often would never be evicted. */
+  /**
+   * A grace period goes on while an operator restarts the gang. Otherwise a gang that restarts often would never be evicted. It also goes
+   * on while more jobs have lost their claims than one review can try.
+   */
   private void noteClaims(List<Failing> all, Instant now) {
     Set<String> claimed = claims.claimed();
     Set<String> restarting =
         all.stream().map(Failing::job).filter(job -> !job.isWhole()).map(ClockedJob::id).collect(Collectors.toSet());
-    claimedSince.keySet().removeIf(id -> !claimed.contains(id) && !restarting.contains(id));
+    claimedSince.keySet()
+        .removeIf(id -> !claimed.contains(id) && !restarting.contains(id) && (claims.isSettled() || !stalled.containsKey(id)));
     claimed.forEach(id -> claimedSince.putIfAbsent(id, now));
   }
 

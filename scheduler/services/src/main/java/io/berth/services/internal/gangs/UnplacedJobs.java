@@ -115,9 +115,13 @@ final class UnplacedJobs {
       StartCheck.vacate(handle, trial, pods);
     }
 
-    /** Puts pending pods on the nodes that they name, for all later questions. Returns whether all of them fit there. */
+    /** Puts pending pods on the nodes that they name, for all later questions. Places none and returns false unless all fit there. */
     boolean start(List<PodInfo> pods) {
-      return startIn(trial, pods);
+      boolean allFit = startIn(trial, pods);
+      if (!allFit) {
+        pods.forEach(trial::remove);
+      }
+      return allFit;
     }
 
     /** Returns the job's pods with their nodes if it would start without any victim, once these pods are gone too. Changes nothing. */
