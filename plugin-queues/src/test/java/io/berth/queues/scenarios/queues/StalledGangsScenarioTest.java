@@ -19,7 +19,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.PreEnqueuePlugin;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.Backfill;
@@ -46,6 +49,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalledGangsScenarioTest {
   private static final String BACK_OFF = "ImagePullBackOff";
   private static final String RUNNING = "";
+
+  private static final class OnHold implements PreEnqueuePlugin {
+    @Override
+    public String name() {
+      return "OnHold";
+    }
+
+    @Override
+    public Status preEnqueue(PodInfo pod) {
+      return pod.labels().containsKey("hold") ? Status.unresolvable("on hold") : Status.SUCCESS;
+    }
+  }
 
   /** No pod starts by itself, so the test writes each status. */
   private static Scenario nodesWith(int... gpus) {
@@ -77,6 +92,10 @@ class StalledGangsScenarioTest {
       var status = new ContainerStatusBuilder().withName(pod.getSpec().getContainers().get(0).getName()).withState(state.build()).build();
       stage.cluster().updateStatus(ResourceKind.PODS, pod.edit().editStatus().withContainerStatuses(List.of(status)).endStatus().build());
     };
+  }
+
+  private static Consumer<Stage> holds(String name) {
+    return stage -> stage.changePod(name, pod -> pod.editMetadata().addToLabels("hold", "yes").endMetadata());
   }
 
   private static Scenario reporting(Scenario cluster, String reason) {
@@ -171,6 +190,12 @@ class StalledGangsScenarioTest {
         .when("the job is deleted", stage -> stage.delete("waiter")).after(ofMinutes(20)).then(placed("g", 2)).run();
   }
 
+  @Test
+  void theGangStaysIfTheWaitingJobIsPutOnHoldInItsGracePeriod() {
+    reporting(nodesWith(8, 8).using(new OnHold()), BACK_OFF).arrives(job("b", "waiter", 8)).after(ofMinutes(34))
+        .when("the job is held", holds("waiter")).after(ofMinutes(10)).then(evicted()).run();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {20, 34})
   void aGangThatRecoversStays(int minutes) {
@@ -255,6 +280,37 @@ class StalledGangsScenarioTest {
     story.after(ofMinutes(3)).when("each waiting gang loses a member", stage -> stage.delete("v0").delete("w0"))
         .arrives(member("b", "v", size, 1), member("b", "w", size, 1))
         .after(ofMinutes(4)).then(placed("v", size)).then(placed("w", size)).run();
+  }
+
+  @Test
+  void aGracePeriodSurvivesARestartOfTheGangBesideMoreJobsThanOneReviewCanTry() {
+    reporting(nodesWith(16), BACK_OFF).arrives(job("b", "waiter", 16)).after(ofMinutes(32))
+        .arrives(IntStream.range(0, 60).mapToObj(i -> job("b", "huge" + i, 17)).toArray(PodFixture[]::new)).after(ofMinutes(1))
+        .when("the gang loses a member", stage -> stage.delete("g0")).after(ofSeconds(20)).arrives(gang("g", 2, 1))
+        .after(ofSeconds(10)).then(placed("g2", 1)).after(ofSeconds(210)).then(placed("waiter", 1)).run();
+  }
+
+  /** Two gangs of two nodes are stalled. The job {@code first} has claimed one of them, and leaves a node over. */
+  private static Scenario withANodeLeftOver() {
+    return reporting(nodesWith(8, 8, 8, 8).with(podGroup("h")), BACK_OFF)
+        .arrives(gang("h", 0, 2)).after(ofSeconds(1)).when("the other gang fails", reports("h0", BACK_OFF)).after(ofMinutes(31))
+        .arrives(job("b", "first", 8)).after(ofSeconds(30));
+  }
+
+  @Test
+  void aGangThatHasOutgrownItsPlaceInLeftOverRoomClaimsMore() {
+    withANodeLeftOver().with(KaiPodGroup.of("default", "w", "b").withMinMember(2))
+        .arrives(member("b", "w", 0, 4), member("b", "w", 1, 4)).after(ofSeconds(30))
+        .when("the minimum is raised", stage -> stage.update(KaiPodGroup.of("default", "w", "b").withMinMember(3)))
+        .arrives(member("b", "w", 2, 4)).after(ofMinutes(7)).then(placed("w", 3)).run();
+  }
+
+  @Test
+  void aJobThatAPluginNowHoldsKeepsNoLeftOverRoomFromOthers() {
+    withANodeLeftOver().using(new OnHold()).with(KaiPodGroup.of("default", "w", "b").withMinMember(3))
+        .arrives(job("b", "second", 8)).after(ofSeconds(30))
+        .when("it is held", holds("second"))
+        .arrives(member("b", "w", 0, 8), member("b", "w", 1, 8), member("b", "w", 2, 8)).after(ofMinutes(7)).then(placed("w", 3)).run();
   }
 
   @Test

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The jobs are served one by one, each in a cluster in which the earlier ones have started. So two jobs that need one node each claim
  * only one stalled gang of two nodes. A job gets the shortest prefix of the unclaimed stalled jobs that lets it start, less those that it
- * can spare. A claim lasts without further trials, and is {@linkplain #confirm confirmed} before an eviction. A review has a fixed budget
- * of trials, so its cost grows only with the size of one trial.
+ * can spare. A claim lasts without further searches, and is {@linkplain #confirm confirmed} before an eviction. A review has a fixed
+ * budget of trials, so its cost grows only with the size of one trial.
  */
 final class RoomClaims {
   /** The pods that the trials of one review try to place. The last job may exceed that. */
@@ -42,6 +42,7 @@ final class RoomClaims {
   private static final int NO_START = Integer.MAX_VALUE;
 
   private final UnplacedJobs waiting;
+  private final boolean leadsToEvictions;
   private final Rotation rotation = new Rotation(Duration.ZERO);
   /** By the key of the waiting job, in the order in which the jobs start. */
   private final Map<String, Claim> claims = new LinkedHashMap<>();
@@ -50,16 +51,22 @@ final class RoomClaims {
   private final Map<String, Instant> confirmedAt = new HashMap<>();
   /** The keys of the waiting jobs that have lost their claims, and have not been tried since. */
   private final Set<String> dropped = new HashSet<>();
+  /** The key of the job that had claimed each restarting gang, by the gang's ID. */
+  private final Map<String, String> lastClaimants = new HashMap<>();
   private int spent;
 
   /**
    * A waiting job's pods with their nodes, and the stalled jobs that must go for them. There are none if it fits into the room that other
-   * claims leave over, or that is coming free. Such a claim lasts until its pods no longer fit their nodes.
+   * claims leave over, or that is coming free. Such a claim lasts until its pods would no longer start on their nodes.
+   *
+   * @param size the number of pods that had to start together
    */
-  private record Claim(String key, PodInfo job, List<PodInfo> placed, List<ClockedJob> needed) {}
+  private record Claim(String key, PodInfo job, int size, List<PodInfo> placed, List<ClockedJob> needed) {}
 
-  RoomClaims(UnplacedJobs waiting) {
+  /** Claims that lead to no evictions are never confirmed. */
+  RoomClaims(UnplacedJobs waiting, boolean leadsToEvictions) {
     this.waiting = waiting;
+    this.leadsToEvictions = leadsToEvictions;
   }
 
   /** Returns the IDs of the stalled jobs whose room is claimed. */
@@ -77,20 +84,34 @@ final class RoomClaims {
     return dropped.isEmpty();
   }
 
+  /**
+   * Must be called before a review, with the IDs of the gangs that are not whole. The grace period of such a gang goes on only if it is
+   * claimed as soon as it is whole again, so its last claimant is then among the first to be tried.
+   */
+  void noteRestarts(Set<String> restarting) {
+    lastClaimants.forEach((id, key) -> {
+      if (!restarting.contains(id) && !claims.containsKey(key)) {
+        dropped.add(key);
+      }
+    });
+    byStalledJob.forEach((id, claim) -> lastClaimants.put(id, claim.key));
+    lastClaimants.keySet().retainAll(restarting);
+  }
+
   /** Drops the claims whose jobs have changed, and tries the next waiting jobs. They prefer the first of the stalled jobs. */
   void review(List<ClockedJob> stalled, List<PodInfo> jobs, Instant now) {
     Map<String, List<String>> podsById = stalled.stream().collect(Collectors.toMap(ClockedJob::id, ClockedJob::uids));
     Set<String> keys = stalled.isEmpty() ? Set.of() : jobs.stream().map(waiting::keyOf).collect(Collectors.toSet());
-    claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim)
+    claims.values().stream().filter(claim -> !keys.contains(claim.key) || !stillWaits(claim) || claim.size != sizeOf(claim.job)
         || !claim.needed.stream().allMatch(job -> job.uids().equals(podsById.get(job.id())))).toList().forEach(this::drop);
     dropped.retainAll(keys);
-    if (keys.isEmpty()) {
+    List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id())).toList());
+    // Even if all stalled jobs are claimed, the room that they leave over must be given out, or a confirmation would count on it.
+    if (keys.isEmpty() || (unclaimed.isEmpty() && !leadsToEvictions)) {
       return;
     }
-    List<ClockedJob> unclaimed = new ArrayList<>(stalled.stream().filter(job -> !byStalledJob.containsKey(job.id())).toList());
     List<PodInfo> tried = waiting.afterDepartures(cluster -> {
       serve(claims.values(), cluster).stream().filter(displaced -> displaced.needed.isEmpty()).forEach(this::drop);
-      // Even if all stalled jobs are claimed, the room that they leave over must be given out, or a confirmation would count on it.
       List<PodInfo> next = nextToTry(jobs, now);
       return next.isEmpty() ? next : claimFor(next, unclaimed, cluster);
     });
@@ -127,7 +148,7 @@ final class RoomClaims {
     return jobs.subList(0, tried);
   }
 
-  /** Returns the claims whose jobs do not fit their nodes. */
+  /** Returns the claims whose jobs would not start on their nodes. */
   private List<Claim> serve(Collection<Claim> served, LaterCluster cluster) {
     served.forEach(claim -> cluster.remove(ClockedJob.podsOf(claim.needed)));
     List<Claim> displaced = new ArrayList<>();
@@ -188,6 +209,10 @@ final class RoomClaims {
     return waiting.isWaiting(claim.job) && claim.placed.stream().allMatch(waiting::isWaiting);
   }
 
+  private int sizeOf(PodInfo job) {
+    return Math.max(1, waiting.podsOf(job).size());
+  }
+
   private void drop(Claim claim) {
     claims.remove(claim.key);
     confirmedAt.remove(claim.key);
@@ -207,7 +232,7 @@ final class RoomClaims {
     Search(PodInfo job, LaterCluster cluster) {
       this.job = job;
       this.cluster = cluster;
-      size = Math.max(1, waiting.podsOf(job).size());
+      size = sizeOf(job);
       sparingTrials = Math.clamp(MOST_SPARING_PODS / size, 2, MOST_SPARING_TRIALS);
     }
 
@@ -231,7 +256,7 @@ final class RoomClaims {
       if (needed.size() > 1) {
         needed = onlyNeeded(needed);
       }
-      return new Claim(waiting.keyOf(job), job, placed, needed);
+      return new Claim(waiting.keyOf(job), job, size, placed, needed);
     }
 
     /** Most jobs need none or one, so the length doubles from there before it is bisected. */

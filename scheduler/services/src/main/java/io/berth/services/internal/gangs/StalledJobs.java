@@ -92,8 +92,8 @@ final class StalledJobs {
     yielding = new YieldingJobs(handle, parts, waiting, this::startReviews);
     failing = new FailingJobs(handle, parts, this::isFollowed, this::hasGivenWay, this::startReviews);
     remarks = new ObstacleRemarks(waiting, parts.refusals());
-    claims = new RoomClaims(waiting);
-    idleClaims = new RoomClaims(waiting);
+    claims = new RoomClaims(waiting, true);
+    idleClaims = new RoomClaims(waiting, false);
   }
 
   void setPeriod(String profile, Duration period) {
@@ -228,11 +228,13 @@ final class StalledJobs {
     Map<Boolean, List<ClockedJob>> byEvictable = stalled.values().stream().map(Failing::job)
         .sorted(Comparator.comparing(job -> claimedSince.getOrDefault(job.id(), Instant.MAX))) // running grace periods come first
         .collect(Collectors.partitioningBy(job -> !evictions.gracePeriodOf(job.placed().getFirst()).isNegative()));
+    Set<String> restarting = all.stream().map(Failing::job).filter(job -> !job.isWhole()).map(ClockedJob::id).collect(Collectors.toSet());
+    claims.noteRestarts(restarting);
     claims.review(requireNonNull(byEvictable.get(true)), claimants, now);
     idleClaims.review(requireNonNull(byEvictable.get(false)).stream().filter(job -> job.gang() != null).toList(), claimants, now);
     remarks.review(noticed.stream().map(Failing::job).toList(), claimants, now);
 
-    noteClaims(all, now);
+    noteClaims(restarting, now);
     affected.addAll(claims.claimed());
     affected.addAll(idleClaims.claimed());
     affected.stream().map(PodGroupIndex.of(handle)::withId).filter(Objects::nonNull).forEach(evictions::changed);
@@ -284,10 +286,8 @@ final class StalledJobs {
    * A grace period goes on while an operator restarts the gang. Otherwise a gang that restarts often would never be evicted. It also goes
    * on while more jobs have lost their claims than one review can try.
    */
-  private void noteClaims(List<Failing> all, Instant now) {
+  private void noteClaims(Set<String> restarting, Instant now) {
     Set<String> claimed = claims.claimed();
-    Set<String> restarting =
-        all.stream().map(Failing::job).filter(job -> !job.isWhole()).map(ClockedJob::id).collect(Collectors.toSet());
     claimedSince.keySet()
         .removeIf(id -> !claimed.contains(id) && !restarting.contains(id) && (claims.isSettled() || !stalled.containsKey(id)));
     claimed.forEach(id -> claimedSince.putIfAbsent(id, now));

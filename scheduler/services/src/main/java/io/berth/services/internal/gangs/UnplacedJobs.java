@@ -72,7 +72,13 @@ final class UnplacedJobs {
   /** Returns the pods that must start together. */
   List<PodInfo> podsOf(PodInfo job) {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job);
-    return gang == null ? List.of(job) : gang.neededWith(job);
+    return gang == null ? List.of(latest(job)) : gang.neededWith(latest(job));
+  }
+
+  /** A claim keeps its pods for minutes, in which a label may put them on hold or into another queue. */
+  private PodInfo latest(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait == null ? pod : wait.pod();
   }
 
   /** Returns the first jobs, up to the one with which they have this many pods. */
@@ -115,8 +121,15 @@ final class UnplacedJobs {
       StartCheck.vacate(handle, trial, pods);
     }
 
-    /** Puts pending pods on the nodes that they name, for all later questions. Places none and returns false unless all fit there. */
-    boolean start(List<PodInfo> pods) {
+    /**
+     * Puts pending pods on the nodes that they name, for all later questions. Places none and returns false unless all pass PreEnqueue and
+     * fit there.
+     */
+    boolean start(List<PodInfo> placed) {
+      List<PodInfo> pods = placed.stream().map(pod -> latest(pod).withNodeName(pod.nodeName())).toList();
+      if (!StartCheck.admit(trial, pods).isSuccess()) {
+        return false;
+      }
       boolean allFit = startIn(trial, pods);
       if (!allFit) {
         pods.forEach(trial::remove);
