@@ -441,7 +441,7 @@ final class GangMemberHolds {
 
   private @Nullable String whyNeedless(IndexedGroup gang, Loss loss) {
     if (gang.wasEvicted() || loss.gang.wasEvicted()) {
-      return "the gang was evicted";
+      return "a member was evicted, or a job has reserved its room";
     }
     if (loss.restarting > 0 && JobSetPods.countInLatestAttempt(gang.placed()) < loss.restarting) {
       return null;
