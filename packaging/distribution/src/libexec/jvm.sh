@@ -44,11 +44,10 @@ archive_fits() (
     esac
   done
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  # Moving the archive to a random address would be half of the trial's time. A damaged archive can crash the trial, which must then leave
-  # no report in the user's folder.
+  # Moving the archive to a random address would be half of the trial's time.
   # shellcheck disable=SC2086
   "$java" "$native_access" -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 $relevant -XX:-UsePerfData \
-    -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash -Xshare:on -XX:SharedArchiveFile="$1" -cp "$2" -version > /dev/null 2>&1
+    -Xshare:on -XX:SharedArchiveFile="$1" -cp "$2" -version > /dev/null 2>&1
 )
 
 # suit_aot_cache OPTIONS: whether all options are known to work with an AOT cache. Many do not, such as agents, ZGC and options for modules.
@@ -116,7 +115,6 @@ exec_berth() {
   cache='' levels=all=warning
   if archive_fits "$caches/berth.jsa" "$class_path"; then
     levels=$levels,aot=off,cds=off # Java logs an error for each part of a cache that it leaves out, as it does for an agent
-    options="$options -XX:+VerifySharedSpaces" # a damaged cache is then left out, instead of crashing Java
     cache=-XX:SharedArchiveFile=$caches/berth.jsa
     if simulates_files "$@" && suit_aot_cache "$user_options" && [ -r "$caches/berth.aot" ]; then
       cache=-XX:AOTCache=$caches/berth.aot
