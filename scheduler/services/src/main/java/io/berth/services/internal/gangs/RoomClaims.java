@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The jobs are served one by one, each in a cluster in which the earlier ones have started. So two jobs that need one node each claim
  * only one stalled gang of two nodes. A job gets the shortest prefix of the unclaimed stalled jobs that lets it start, less those that it
  * can spare. A claim lasts without further searches, and is {@linkplain #confirm confirmed} before an eviction. A review has a fixed
- * budget of trials, so its cost grows only with the size of one trial.
+ * budget for its searches. Each review and each confirmation also places the jobs of all claims again, which has no budget.
  */
 final class RoomClaims {
   /** The pods that the trials of one review try to place. The last job may exceed that. */
